@@ -19,6 +19,7 @@ import org.slf4j.event.Level;
  * @param indexers by id, in the order of the file; triggers for others are rejected
  * @param hash eight hex digits over all that must be the same on every node (stores, names, terms, indexers), so that nodes can be compared
  * @param warnings what is allowed but looks like a mistake, to be logged once
+ * @param maxRuns the limit on concurrent job runs on this node; 0 means no limit
  */
 public record Configuration(
         Path file,
@@ -37,7 +38,32 @@ public record Configuration(
         LogSettings log,
         Map<String, IndexerSettings> indexers,
         String hash,
-        List<String> warnings) {
+        List<String> warnings,
+        int maxRuns) {
+    /** A configuration without a limit on concurrent runs. */
+    public Configuration(
+            Path file,
+            String node,
+            String namespace,
+            RedisSettings redis,
+            Optional<MysqlSettings> mysql,
+            Optional<MagentoSettings> magento,
+            LockSettings lock,
+            TriggerSettings triggers,
+            EventSettings events,
+            HistorySettings history,
+            StopSettings stop,
+            HttpSettings http,
+            Optional<DoorSettings> door,
+            LogSettings log,
+            Map<String, IndexerSettings> indexers,
+            String hash,
+            List<String> warnings) {
+        this(
+                file, node, namespace, redis, mysql, magento, lock, triggers, events, history, stop, http, door, log,
+                indexers, hash, warnings, 0);
+    }
+
     /** How locks are called in the stores. */
     public LockKeys lockKeys() {
         return new LockKeys(namespace, lock.keyPrefix());
@@ -105,7 +131,12 @@ public record Configuration(
     public record StopSettings(Duration waitFor) {}
 
     /** Where the node listens, and the token that changes need; empty: one is made at first start. */
-    public record HttpSettings(String host, int port, Secret token) {}
+    public record HttpSettings(String host, int port, Secret token, String publicUrl) {
+        /** Settings without a public URL. */
+        public HttpSettings(String host, int port, Secret token) {
+            this(host, port, token, "");
+        }
+    }
 
     /**
      * Where programs of this host get locks.
@@ -134,11 +165,23 @@ public record Configuration(
      * @param databaseUser as whom its commands use MySQL; empty: nobody can say
      * @param reindexes what {@code indexer:reindex} of an indexer runs always: the indexer itself, its dependents, and who shares an
      *     index with one of them
+     * @param watch the changelog poll interval; zero disables polling
      */
     public record MagentoSettings(
             Path root,
             boolean discover,
             String tablePrefix,
             String databaseUser,
-            Map<String, List<String>> reindexes) {}
+            Map<String, List<String>> reindexes,
+            Duration watch) {
+        /** Settings without changelog polling. */
+        public MagentoSettings(
+                Path root,
+                boolean discover,
+                String tablePrefix,
+                String databaseUser,
+                Map<String, List<String>> reindexes) {
+            this(root, discover, tablePrefix, databaseUser, reindexes, Duration.ZERO);
+        }
+    }
 }

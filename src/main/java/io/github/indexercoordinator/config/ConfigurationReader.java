@@ -43,7 +43,8 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
                 new LogSettings(values.get(Schema.LOG_FORMAT), values.get(Schema.LOG_LEVEL)),
                 indexers(ids, leases, lock),
                 hash(values.shared()),
-                warnings);
+                warnings,
+                values.get(Schema.MAX_RUNS));
     }
 
     private String node() {
@@ -68,10 +69,12 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
     }
 
     private HttpSettings http() {
+        String publicUrl = values.get(Schema.HTTP_PUBLIC_URL);
         return new HttpSettings(
                 values.get(Schema.HTTP_HOST),
                 values.get(Schema.HTTP_PORT),
-                files.secret(Schema.HTTP_TOKEN, Schema.HTTP_TOKEN_FILE));
+                files.secret(Schema.HTTP_TOKEN, Schema.HTTP_TOKEN_FILE),
+                publicUrl.isEmpty() || publicUrl.endsWith("/") ? publicUrl : publicUrl + "/");
     }
 
     private Optional<DoorSettings> door(Path file) {
@@ -89,6 +92,7 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
         Map<String, IndexerSettings> indexers = new LinkedHashMap<>();
         reader.groups(ids).forEach((id, groups) -> indexers.put(id, reader.read(id, groups)));
         reader.refuseNamesOfGroups(indexers.values());
+        new JobPolicyReader(values).checkDependencies(indexers);
         return indexers;
     }
 

@@ -28,6 +28,8 @@ final class IndexerReader {
     private final Optional<CronExpression> schedule;
     private final ZoneId zone;
     private final int whenBehind;
+    private final JobPolicy policy;
+    private final Map<String, String> environment;
 
     IndexerReader(Values values, LeaseReader leases, LockSettings lock) {
         this.values = values;
@@ -40,6 +42,8 @@ final class IndexerReader {
         this.schedule = values.get(Schema.DEFAULT_SCHEDULE);
         this.zone = values.get(Schema.DEFAULT_SCHEDULE_ZONE);
         this.whenBehind = values.get(Schema.DEFAULT_WHEN_BEHIND);
+        this.policy = new JobPolicyReader(values).defaults();
+        this.environment = values.get(Schema.DEFAULT_ENVIRONMENT);
     }
 
     IndexerSettings read(String id, List<String> groups) {
@@ -53,11 +57,18 @@ final class IndexerReader {
                 terms.heartbeat(),
                 terms.minInterval(),
                 terms.killGrace(),
-                values.of(id, Schema.ENVIRONMENT, Map.of()),
+                environment(id),
                 groups,
                 values.of(id, Schema.WHEN_BUSY, whenBusy),
                 schedule(id),
-                values.of(id, Schema.WHEN_BEHIND, whenBehind));
+                values.of(id, Schema.WHEN_BEHIND, whenBehind),
+                new JobPolicyReader(values).read(id, policy));
+    }
+
+    private Map<String, String> environment(String id) {
+        Map<String, String> merged = new LinkedHashMap<>(environment);
+        merged.putAll(values.of(id, Schema.ENVIRONMENT, Map.of()));
+        return merged;
     }
 
     private Optional<Schedule> schedule(String id) {

@@ -32,11 +32,44 @@ public record IndexerSettings(
         List<String> groups,
         WhenBusy whenBusy,
         Optional<Schedule> schedule,
-        int whenBehind) {
+        int whenBehind,
+        JobPolicy policy) {
     /** The word in a command that stands for a text of ours, with which {@code php} brings the views of Magento's indexers up to date. */
     public static final String UPDATE_VIEWS = "update-views.php";
 
     private static final String GROUP = "group.";
+
+    /** A job with the default policy. */
+    public IndexerSettings(
+            String id,
+            List<String> command,
+            String directory,
+            Duration timeout,
+            Duration ttl,
+            Duration heartbeat,
+            Duration minInterval,
+            Duration killGrace,
+            Map<String, String> environment,
+            List<String> groups,
+            WhenBusy whenBusy,
+            Optional<Schedule> schedule,
+            int whenBehind) {
+        this(
+                id,
+                command,
+                directory,
+                timeout,
+                ttl,
+                heartbeat,
+                minInterval,
+                killGrace,
+                environment,
+                groups,
+                whenBusy,
+                schedule,
+                whenBehind,
+                JobPolicy.DEFAULT);
+    }
 
     /** One that is in no group, skips, and has no schedule. */
     public IndexerSettings(
@@ -63,6 +96,25 @@ public record IndexerSettings(
                 WhenBusy.SKIP,
                 Optional.empty(),
                 0);
+    }
+
+    /** A copy with a different policy. */
+    public IndexerSettings withPolicy(JobPolicy other) {
+        return new IndexerSettings(
+                id,
+                command,
+                directory,
+                timeout,
+                ttl,
+                heartbeat,
+                minInterval,
+                killGrace,
+                environment,
+                groups,
+                whenBusy,
+                schedule,
+                whenBehind,
+                other);
     }
 
     /** Whether it brings the views of Magento's indexers up to date, and is none of these itself. */

@@ -8,10 +8,25 @@ import java.util.regex.Pattern;
  *
  * @param path its place in the file, joined by dots; {@code *} stands for any indexer's id
  * @param standard its value when it is not given
- * @param shared whether it must be the same on every node
  */
-record Key<T>(String path, ValueType<T> type, T standard, boolean shared) {
+record Key<T>(String path, ValueType<T> type, T standard, Scope scope) {
     private static final Pattern CAMEL = Pattern.compile("(?<=[a-z])(?=[A-Z])");
+
+    /** Whether a key must be the same on every node, and so is part of the configuration hash. */
+    enum Scope {
+        NODE,
+        FLEET,
+        /** Hashed only if it differs from its default, so that a file keeps the hash it has in version 0.1.0. */
+        FLEET_IF_SET
+    }
+
+    boolean shared() {
+        return scope != Scope.NODE;
+    }
+
+    boolean isHashed(T value) {
+        return scope == Scope.FLEET || (scope == Scope.FLEET_IF_SET && !standard.equals(value));
+    }
 
     /** The last part of the path. */
     String name() {

@@ -49,11 +49,12 @@ final class MagentoReader {
         } else {
             needRoot(Schema.MAGENTO_DISCOVER, discover);
             needRoot(Schema.MAGENTO_INDEX_CRON, indexCron);
+            needRoot(Schema.MAGENTO_WATCH, !values.get(Schema.MAGENTO_WATCH).isZero());
         }
         return warnings;
     }
 
-    private void needRoot(Key<Boolean> key, boolean wanted) {
+    private void needRoot(Key<?> key, boolean wanted) {
         if (wanted) {
             values.fault(key.path(), "has no effect without magento.root; write that too");
         }
@@ -94,7 +95,8 @@ final class MagentoReader {
                     discover,
                     found.tablePrefix(),
                     found.database().map(Installation.Database::user).orElse(""),
-                    found.reindexes()));
+                    found.reindexes(),
+                    values.get(Schema.MAGENTO_WATCH)));
         } catch (InstallationException e) {
             values.fault(Schema.MAGENTO_ROOT.path(), String.valueOf(e.getMessage()));
         }

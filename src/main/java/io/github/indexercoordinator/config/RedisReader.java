@@ -18,7 +18,8 @@ record RedisReader(Values values, NamedFiles files) {
                 tls,
                 sentinel(tls),
                 values.get(Schema.REDIS_COMMAND_TIMEOUT),
-                values.get(Schema.REDIS_REQUIRED));
+                values.get(Schema.REDIS_REQUIRED),
+                values.get(Schema.REDIS_WAIT_AFTER_START));
         if (values.sound(Schema.REDIS_TOPOLOGY.path(), Schema.REDIS_URIS.path())) {
             checkTopology(
                     settings.topology(), settings.uris(), settings.sentinel().master());

@@ -19,7 +19,21 @@ public record RedisSettings(
         TlsSettings tls,
         Sentinel sentinel,
         Duration commandTimeout,
-        boolean required) {
+        boolean required,
+        boolean waitAfterStart) {
+    /** Settings with {@code waitAfterStart} off. */
+    public RedisSettings(
+            Topology topology,
+            List<String> uris,
+            String username,
+            Secret password,
+            TlsSettings tls,
+            Sentinel sentinel,
+            Duration commandTimeout,
+            boolean required) {
+        this(topology, uris, username, password, tls, sentinel, commandTimeout, required, false);
+    }
+
     /** What stands behind the addresses. */
     public enum Topology {
         STANDALONE,

@@ -41,10 +41,13 @@ final class Schema {
     private static final ValueType<Duration> POSITIVE = durationFrom(Duration.ofMillis(1));
     private static final ValueType<Duration> TTL = durationFrom(Duration.ofSeconds(1));
     private static final ValueType<String> DIRECTORY = text().where(it -> !it.isBlank(), "name a directory");
+    private static final ValueType<String> NODE_GLOB =
+            text("[A-Za-z0-9._*?-]{1,63}", "be a node name, or a glob with * and ? such as web*");
 
     static final Key<String> NODE =
             own("node", text("[A-Za-z0-9._-]{0,63}", "be at most 63 letters, digits, '.', '_' or '-'"), "");
     static final Key<String> NAMESPACE = shared("namespace", PART, "");
+    static final Key<Integer> MAX_RUNS = own("maxRuns", wholeNumber(0, 100_000), 0);
 
     static final Key<RedisSettings.Topology> REDIS_TOPOLOGY =
             shared("redis.topology", choice(RedisSettings.Topology.class), RedisSettings.Topology.STANDALONE);
@@ -67,6 +70,7 @@ final class Schema {
     static final Key<Boolean> SENTINEL_TLS_VERIFY_HOST = own("redis.sentinel.tls.verifyHost", truth(), true);
     static final Key<Duration> REDIS_COMMAND_TIMEOUT = shared("redis.commandTimeout", POSITIVE, Duration.ofSeconds(1));
     static final Key<Boolean> REDIS_REQUIRED = shared("redis.required", truth(), false);
+    static final Key<Boolean> REDIS_WAIT_AFTER_START = sharedIfSet("redis.waitAfterStart", truth(), false);
 
     static final Key<String> MYSQL_URI = shared("mysql.uri", StoreUri.mysql(), "");
     static final Key<String> MYSQL_PASSWORD = own("mysql.password", secret(), "");
@@ -101,6 +105,10 @@ final class Schema {
     static final Key<String> MAGENTO_ROOT = own("magento.root", text(), "");
     static final Key<Boolean> MAGENTO_DISCOVER = shared("magento.discover", truth(), false);
     static final Key<Boolean> MAGENTO_INDEX_CRON = shared("magento.indexCron", truth(), false);
+    static final Key<Duration> MAGENTO_WATCH = own(
+            "magento.watch",
+            duration().where(it -> it.isZero() || it.toMillis() >= 100, "be 0s or at least 100ms"),
+            Duration.ZERO);
 
     static final Key<Duration> STOP_WAIT = own("stop.wait", duration(), Duration.ZERO);
 
@@ -108,6 +116,10 @@ final class Schema {
     static final Key<Integer> HTTP_PORT = own("http.port", wholeNumber(0, 65_535), 8085);
     static final Key<String> HTTP_TOKEN = own("http.token", printable(secret(), 0), "");
     static final Key<String> HTTP_TOKEN_FILE = own("http.tokenFile", text(), "");
+    static final Key<String> HTTP_PUBLIC_URL = own(
+            "http.publicUrl",
+            Types.httpUrl(text()).where(it -> it.matches("[^@?#{}]*"), "be a URL without a user, query or fragment"),
+            "");
 
     static final Key<String> DOOR_SOCKET = own("door.socket", text(), "");
     static final Key<String> DOOR_MODE =
@@ -130,6 +142,18 @@ final class Schema {
     static final Key<ZoneId> DEFAULT_SCHEDULE_ZONE = shared("defaults.scheduleZone", zone(), ZoneId.of("UTC"));
 
     static final Key<Integer> DEFAULT_WHEN_BEHIND = shared("defaults.whenBehind", wholeNumber(0, Integer.MAX_VALUE), 0);
+    static final Key<Duration> DEFAULT_WAIT_FOR_CHILDREN =
+            sharedIfSet("defaults.waitForChildren", duration(), JobPolicy.DEFAULT.waitForChildren());
+    static final Key<OnInterrupt> DEFAULT_ON_INTERRUPT =
+            sharedIfSet("defaults.onInterrupt", choice(OnInterrupt.class), OnInterrupt.REPEAT);
+    static final Key<List<Duration>> DEFAULT_RETRIES =
+            sharedIfSet("defaults.retries", Types.listOf(duration()), List.of());
+    static final Key<Duration> DEFAULT_CATCH_UP = sharedIfSet("defaults.catchUp", duration(), Duration.ZERO);
+    static final Key<List<String>> DEFAULT_AFTER = sharedIfSet("defaults.after", groups(INDEXER_ID), List.of());
+    static final Key<List<String>> DEFAULT_NODES = sharedIfSet("defaults.nodes", Types.listOf(NODE_GLOB), List.of());
+    static final Key<Duration> DEFAULT_EXPECT_EVERY = sharedIfSet("defaults.expectEvery", duration(), Duration.ZERO);
+    static final Key<String> DEFAULT_PING = own("defaults.ping", Types.httpUrl(secret()), "");
+    static final Key<Map<String, String>> DEFAULT_ENVIRONMENT = own("defaults.env", variables(), Map.of());
 
     static final Key<List<String>> COMMAND = perIndexer(DEFAULT_COMMAND);
     static final Key<String> DIRECTORY_OF_INDEXER = perIndexer(DEFAULT_DIRECTORY);
@@ -142,8 +166,16 @@ final class Schema {
     static final Key<Optional<CronExpression>> SCHEDULE = perIndexer(DEFAULT_SCHEDULE);
     static final Key<ZoneId> SCHEDULE_ZONE = perIndexer(DEFAULT_SCHEDULE_ZONE);
     static final Key<Integer> WHEN_BEHIND = perIndexer(DEFAULT_WHEN_BEHIND);
+    static final Key<Duration> WAIT_FOR_CHILDREN = perIndexer(DEFAULT_WAIT_FOR_CHILDREN);
+    static final Key<OnInterrupt> ON_INTERRUPT = perIndexer(DEFAULT_ON_INTERRUPT);
+    static final Key<List<Duration>> RETRIES = perIndexer(DEFAULT_RETRIES);
+    static final Key<Duration> CATCH_UP = perIndexer(DEFAULT_CATCH_UP);
+    static final Key<List<String>> AFTER = perIndexer(DEFAULT_AFTER);
+    static final Key<List<String>> NODES = perIndexer(DEFAULT_NODES);
+    static final Key<Duration> EXPECT_EVERY = perIndexer(DEFAULT_EXPECT_EVERY);
+    static final Key<String> PING = perIndexer(DEFAULT_PING);
     static final Key<List<String>> GROUP = shared(ANY_INDEXER + ".group", groups(INDEXER_ID), List.of());
-    static final Key<Map<String, String>> ENVIRONMENT = own(ANY_INDEXER + ".env", variables(), Map.of());
+    static final Key<Map<String, String>> ENVIRONMENT = perIndexer(DEFAULT_ENVIRONMENT);
 
     private Schema() {}
 
@@ -179,16 +211,20 @@ final class Schema {
     }
 
     private static <T> Key<T> shared(String path, ValueType<T> type, T standard) {
-        return add(new Key<>(path, type, standard, true));
+        return add(new Key<>(path, type, standard, Key.Scope.FLEET));
+    }
+
+    private static <T> Key<T> sharedIfSet(String path, ValueType<T> type, T standard) {
+        return add(new Key<>(path, type, standard, Key.Scope.FLEET_IF_SET));
     }
 
     private static <T> Key<T> own(String path, ValueType<T> type, T standard) {
-        return add(new Key<>(path, type, standard, false));
+        return add(new Key<>(path, type, standard, Key.Scope.NODE));
     }
 
     private static <T> Key<T> perIndexer(Key<T> inherited) {
         String path = ANY_INDEXER + "." + inherited.name();
-        return add(new Key<>(path, inherited.type(), inherited.standard(), inherited.shared()));
+        return add(new Key<>(path, inherited.type(), inherited.standard(), inherited.scope()));
     }
 
     private static <T> Key<T> add(Key<T> key) {

@@ -1,8 +1,11 @@
 package io.github.indexercoordinator.config;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -82,8 +85,48 @@ final class Types {
     }
 
     private static List<String> names(Given given) throws UnfitException {
-        List<String> names = given instanceof Given.Scalar scalar ? List.of(scalar.text()) : items(given);
+        List<String> names = oneOrMany(given);
         return names.stream().distinct().sorted().toList();
+    }
+
+    /** A list that may be empty. A single value counts as a list of one. */
+    static <T> ValueType<List<T>> listOf(ValueType<T> element) {
+        return new ValueType<>(
+                ValueType.Form.COMMA_SEPARATED,
+                given -> {
+                    List<T> list = new ArrayList<>();
+                    for (String item : oneOrMany(given)) {
+                        list.add(element.read(new Given.Scalar(given.place(), item, false)));
+                    }
+                    return List.copyOf(list);
+                },
+                list -> list.stream().map(element::show).toList().toString());
+    }
+
+    private static List<String> oneOrMany(Given given) throws UnfitException {
+        if (given instanceof Given.Items list) {
+            return list.items();
+        }
+        if (given instanceof Given.Scalar scalar) {
+            return List.of(scalar.text());
+        }
+        throw new UnfitException("must be one value or a list such as [a, b], not a map");
+    }
+
+    /** An HTTP or HTTPS URL, or the empty text. */
+    static ValueType<String> httpUrl(ValueType<String> text) {
+        return text.where(
+                url -> url.isEmpty() || isHttpUrl(url), "be a valid URL that starts with http:// or https://");
+    }
+
+    private static boolean isHttpUrl(String url) {
+        try {
+            // URI does not accept underscores in host names, but container names have them.
+            URI uri = new URI(url.replace("{indexer}", "job").replace('_', 'x'));
+            return url.matches("(?i)https?://.*") && uri.getHost() != null && uri.getPort() <= 65_535;
+        } catch (URISyntaxException e) {
+            return false;
+        }
     }
 
     static Given.Scalar single(Given given) throws UnfitException {

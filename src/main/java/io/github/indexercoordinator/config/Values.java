@@ -57,7 +57,7 @@ final class Values {
 
     private <T> T get(Key<T> key, String path, T otherwise) {
         T value = read(key, path, otherwise);
-        if (key.shared() && !document.found().contains(path)) {
+        if (key.isHashed(value) && !document.found().contains(path)) {
             shared.put(path, key.type().show(value));
         }
         return value;

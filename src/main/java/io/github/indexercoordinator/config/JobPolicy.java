@@ -1,0 +1,36 @@
+package io.github.indexercoordinator.config;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where a job runs, what follows its runs, and how it is monitored.
+ *
+ * @param waitForChildren how long child processes may continue under the lock after the main process exits by itself
+ * @param retries the delay before each further attempt after a failure
+ * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
+ * @param after the jobs whose success triggers this job; all exist, and they form no cycle
+ * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
+ * @param ping the URL of an external monitor, or {@link Secret#NONE}
+ */
+public record JobPolicy(
+        Duration waitForChildren,
+        OnInterrupt onInterrupt,
+        List<Duration> retries,
+        Duration catchUp,
+        List<String> after,
+        NodeSelector nodes,
+        Optional<Duration> expectEvery,
+        Secret ping) {
+    /** The policy of a job that sets none of these keys. */
+    public static final JobPolicy DEFAULT = new JobPolicy(
+            Duration.ofSeconds(5),
+            OnInterrupt.REPEAT,
+            List.of(),
+            Duration.ZERO,
+            List.of(),
+            NodeSelector.ALL,
+            Optional.empty(),
+            Secret.NONE);
+}

@@ -1,0 +1,73 @@
+package io.github.indexercoordinator.config;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads each job's {@link JobPolicy} and validates the dependencies between jobs. */
+record JobPolicyReader(Values values) {
+    /** Reports invalid defaults even if no job inherits them. */
+    JobPolicy defaults() {
+        return new JobPolicy(
+                values.get(Schema.DEFAULT_WAIT_FOR_CHILDREN),
+                values.get(Schema.DEFAULT_ON_INTERRUPT),
+                values.get(Schema.DEFAULT_RETRIES),
+                values.get(Schema.DEFAULT_CATCH_UP),
+                values.get(Schema.DEFAULT_AFTER),
+                new NodeSelector(values.get(Schema.DEFAULT_NODES)),
+                unlessZero(values.get(Schema.DEFAULT_EXPECT_EVERY)),
+                new Secret(values.get(Schema.DEFAULT_PING)));
+    }
+
+    JobPolicy read(String id, JobPolicy defaults) {
+        // The jobs named in defaults.after would otherwise depend on themselves.
+        List<String> inheritedAfter = defaults.after().contains(id) ? List.of() : defaults.after();
+        return new JobPolicy(
+                values.of(id, Schema.WAIT_FOR_CHILDREN, defaults.waitForChildren()),
+                values.of(id, Schema.ON_INTERRUPT, defaults.onInterrupt()),
+                values.of(id, Schema.RETRIES, defaults.retries()),
+                values.of(id, Schema.CATCH_UP, defaults.catchUp()),
+                values.of(id, Schema.AFTER, inheritedAfter),
+                new NodeSelector(values.of(id, Schema.NODES, defaults.nodes().patterns())),
+                unlessZero(values.of(
+                        id, Schema.EXPECT_EVERY, defaults.expectEvery().orElse(Duration.ZERO))),
+                new Secret(values.of(id, Schema.PING, defaults.ping().value()).replace("{indexer}", id)));
+    }
+
+    private static Optional<Duration> unlessZero(Duration duration) {
+        return duration.isZero() ? Optional.empty() : Optional.of(duration);
+    }
+
+    /** Reports unknown jobs and cycles in {@code after}. */
+    void checkDependencies(Map<String, IndexerSettings> jobs) {
+        Set<String> visited = new HashSet<>();
+        jobs.values().forEach(job -> visit(job, jobs, new ArrayList<>(), visited));
+    }
+
+    private void visit(IndexerSettings job, Map<String, IndexerSettings> jobs, List<String> path, Set<String> visited) {
+        if (!visited.add(job.id())) {
+            return;
+        }
+        String key = values.has(Schema.AFTER.of(job.id())) ? Schema.AFTER.of(job.id()) : Schema.DEFAULT_AFTER.path();
+        path.add(job.id());
+        for (String name : job.policy().after()) {
+            IndexerSettings upstream = jobs.get(name);
+            if (upstream == null) {
+                String hint = NearestKey.nearest(name, jobs.keySet().stream())
+                        .map(nearest -> "did you mean " + nearest + "?")
+                        .orElse("define it under indexers");
+                values.fault(key, "unknown job " + Types.quote(name) + "; " + hint);
+            } else if (path.contains(name)) {
+                String cycle = String.join(" after ", path.subList(path.indexOf(name), path.size()));
+                values.fault(key, "forms a cycle (" + cycle + " after " + name + "); remove one of these dependencies");
+            } else {
+                visit(upstream, jobs, path, visited);
+            }
+        }
+        path.remove(path.size() - 1);
+    }
+}

@@ -1,0 +1,59 @@
+package io.github.indexercoordinator.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's active configuration, which a reload replaces. Keep this object and call {@link #current()} for each use
+ * instead of keeping a copy. Thread-safe.
+ */
+public final class LiveConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveConfiguration.class);
+
+    private final List<Consumer<Configuration>> listeners = new CopyOnWriteArrayList<>();
+    private volatile Configuration current;
+    private volatile ReloadStatus reloadStatus = ReloadStatus.APPLIED;
+
+    public LiveConfiguration(Configuration initial) {
+        current = initial;
+    }
+
+    public Configuration current() {
+        return current;
+    }
+
+    /** The current jobs by id, in file order. */
+    public Map<String, IndexerSettings> jobs() {
+        return current.indexers();
+    }
+
+    public ReloadStatus reloadStatus() {
+        return reloadStatus;
+    }
+
+    /** Calls the listener after each reload, on the reloading thread. It must not block. */
+    public void onChange(Consumer<Configuration> listener) {
+        listeners.add(listener);
+    }
+
+    /** Activates a configuration. Only the node's job registry calls this. */
+    public void replace(Configuration next) {
+        current = next;
+        for (Consumer<Configuration> listener : listeners) {
+            try {
+                listener.accept(next);
+            } catch (RuntimeException e) {
+                LOG.error("a component could not apply the reloaded configuration", e);
+            }
+        }
+    }
+
+    /** Records the result of a reload. */
+    public void report(ReloadStatus status) {
+        reloadStatus = status;
+    }
+}
