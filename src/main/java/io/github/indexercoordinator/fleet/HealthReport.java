@@ -1,0 +1,27 @@
+package io.github.indexercoordinator.fleet;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The result of applying the health rules to one snapshot.
+ *
+ * @param problems the most severe first
+ * @param unknownKinds kinds that could not be evaluated for any subject
+ * @param unknown single problems that could not be evaluated
+ * @param allStoresDown whether the observer can use no lock store
+ */
+public record HealthReport(
+        Instant at, List<Problem> problems, Set<String> unknownKinds, Set<Problem.Key> unknown, boolean allStoresDown) {
+    /** Whether the data to evaluate this problem is missing. Its absence from the list then proves nothing. */
+    public boolean isUnknown(Problem.Key key) {
+        return unknownKinds.contains(key.kind()) || unknown.contains(key);
+    }
+
+    /** Whether there is evidence that this problem does not exist now. */
+    public boolean isResolved(Problem.Key key) {
+        return !isUnknown(key)
+                && problems.stream().noneMatch(problem -> problem.key().equals(key));
+    }
+}

@@ -1,0 +1,37 @@
+package io.github.indexercoordinator.fleet;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads JSON that another version may have written. A missing or mistyped field yields an empty value. */
+record JsonFields(JsonObject json) {
+    String text(String name) {
+        return json.getValue(name) instanceof String text ? text : "";
+    }
+
+    long number(String name) {
+        return json.getValue(name) instanceof Number number ? number.longValue() : 0;
+    }
+
+    boolean flag(String name) {
+        return Boolean.TRUE.equals(json.getValue(name));
+    }
+
+    Optional<Instant> instant(String name) {
+        try {
+            return Optional.of(text(name)).filter(text -> !text.isEmpty()).map(Instant::parse);
+        } catch (DateTimeParseException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    <T> List<T> list(String name, Class<T> type) {
+        return json.getValue(name) instanceof JsonArray array
+                ? array.stream().filter(type::isInstance).map(type::cast).toList()
+                : List.of();
+    }
+}
