@@ -6,7 +6,7 @@ import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.impl.transports.NioTransport;
-import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.TcpConfig;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class PacedAccepts extends NioTransport {
     @Override
-    public void configure(NetServerOptions options, boolean domainSocket, ServerBootstrap server) {
+    public void configure(TcpConfig options, boolean domainSocket, ServerBootstrap server) {
         super.configure(options, domainSocket, server);
         server.handler(new Pace());
     }
