@@ -5,25 +5,29 @@ import io.github.indexercoordinator.contention.Story.End;
 import io.github.indexercoordinator.contention.Story.Loss;
 import io.github.indexercoordinator.contention.Story.Skip;
 import io.github.indexercoordinator.contention.Story.Wait;
-import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Previous;
+import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.redis.RedisHistory.SkipCount;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Sorts events into the stories of some indexers. What cannot be understood, and what lies before the time looked at, is passed over.
@@ -34,9 +38,6 @@ final class Stories implements Consumer<JsonObject> {
     private static final int NEWEST_RUNS = 20;
     /** Of all indexers together: an event takes about 3 kB of memory. */
     private static final int MOST_RUNS = 4_000;
-
-    private static final Set<String> REASONS =
-            Stream.of(SkipReason.values()).map(SkipReason::label).collect(Collectors.toUnmodifiableSet());
 
     /** With times far from here one cannot reckon; anybody may write them into the history. */
     private static final Duration LONGEST = Duration.ofDays(400);
@@ -67,35 +68,34 @@ final class Stories implements Consumer<JsonObject> {
     public void accept(JsonObject event) {
         Notes of = event.getValue("indexer") instanceof String indexer ? notes.get(indexer) : null;
         if (of != null) {
-            try {
-                note(of, event);
-            } catch (ClassCastException | DateTimeParseException | NullPointerException strange) {
-                // Others may write to the history too.
-            }
+            EventReader.read(event).ifPresent(published -> note(of, published));
         }
     }
 
-    private void note(Notes of, JsonObject event) {
-        Instant at = Instant.parse(event.getString("at"));
+    private void note(Notes of, PublishedEvent published) {
+        CoordinatorEvent event = published.event();
+        Instant at = event.at();
         if (at.isBefore(since) || at.isAfter(since.plus(LONGEST))) {
             return;
         }
-        switch (event.getString("event")) {
-            case "lock-won" -> {
-                of.begins.add(begin(at, event));
-                keep(event, of.newestRuns, 2 * newestRuns);
+        String node = word(published.node());
+        if (event instanceof LockWon won) {
+            if (won.run().kind().countsAsResult()) {
+                of.begins.add(begin(node, won));
             }
-            case "released" -> {
-                of.ends.add(end(at, event));
-                keep(event, of.newestRuns, 2 * newestRuns);
+            keep(published.json(), of.newestRuns, 2 * newestRuns);
+        } else if (event instanceof Released released) {
+            if (released.run().kind().countsAsResult()) {
+                of.ends.add(new End(at, released.run().runId(), word(released.outcome()), released.duration()));
             }
-            case "lock-lost" -> of.losses.add(new Loss(at, word(event, "node")));
-            case "queued" -> of.waits.add(new Wait(at, word(event, "node")));
-            case "skipped" -> {
-                of.skips.add(skip(at, event));
-                keep(event, of.newestSkips, NEWEST_SKIPS);
-            }
-            default -> {}
+            keep(published.json(), of.newestRuns, 2 * newestRuns);
+        } else if (event instanceof LockLost) {
+            of.losses.add(new Loss(at, node));
+        } else if (event instanceof Queued) {
+            of.waits.add(new Wait(at, node));
+        } else if (event instanceof Skipped skipped) {
+            of.skips.add(skip(node, skipped));
+            keep(published.json(), of.newestSkips, NEWEST_SKIPS);
         }
     }
 
@@ -105,42 +105,27 @@ final class Stories implements Consumer<JsonObject> {
         }
     }
 
-    private Begin begin(Instant at, JsonObject event) {
+    private Begin begin(String node, LockWon won) {
         return new Begin(
-                at,
-                word(event, "node"),
-                word(event, "reason"),
-                event.getString("runId"),
-                text(event, "triggerId"),
-                text(event, "previousNode").map(this::word),
-                text(event, "previousRunId"));
+                won.at(),
+                node,
+                word(won.reason()),
+                won.run().runId(),
+                won.run().triggerId(),
+                won.previous().flatMap(Previous::node).map(this::word),
+                won.previous().map(Previous::runId));
     }
 
-    private End end(Instant at, JsonObject event) {
-        Duration duration = Duration.ofMillis(event.getLong("durationMs"));
-        return new End(at, event.getString("runId"), word(event, "outcome"), duration);
-    }
-
-    private Skip skip(Instant at, JsonObject event) {
-        String reason = word(event, "reason");
+    private Skip skip(String node, Skipped skipped) {
         return new Skip(
-                at,
-                word(event, "node"),
-                // A later version's reason.
-                REASONS.contains(reason) ? reason : "held",
-                text(event, "holder").map(this::word),
-                text(event, "holderOwner")
+                skipped.at(),
+                node,
+                word(skipped.reason().label()),
+                skipped.holder().map(this::word),
+                skipped.holderOwner()
                         .map(owner -> OwnerToken.revoked(owner) ? OwnerToken.REVOKED : OwnerToken.runId(owner)),
-                text(event, "triggerId"),
-                Optional.ofNullable(event.getLong("intoRunMs")).map(Duration::ofMillis));
-    }
-
-    private static Optional<String> text(JsonObject event, String field) {
-        return Optional.ofNullable(event.getString(field));
-    }
-
-    private String word(JsonObject event, String field) {
-        return word(event.getString(field));
+                skipped.triggerId(),
+                skipped.intoRun());
     }
 
     private String word(String text) {

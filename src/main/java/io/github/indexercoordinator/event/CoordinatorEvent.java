@@ -41,7 +41,12 @@ public sealed interface CoordinatorEvent {
             Optional<String> triggerId,
             String source,
             List<String> locks,
-            List<String> stores) {}
+            List<String> stores) {
+        /** What the lock was taken for. Only a job run has a trigger id, whatever source an older node recorded. */
+        public RunKind kind() {
+            return triggerId.isPresent() ? RunKind.JOB : RunKind.of(source);
+        }
+    }
 
     /**
      * The run that a takeover or a hand-off repeats.
@@ -111,6 +116,9 @@ public sealed interface CoordinatorEvent {
      *
      * @param detail what the outcome does not say: why it failed
      * @param repaired indexers whose marks, which an earlier run had left behind, this one has taken away
+     * @param killedChildren whether leftover child processes were killed
+     * @param retryIn the delay before the next attempt; empty if no retry follows
+     * @param abandoned whether the run was interrupted and will not be repeated
      */
     record Released(
             String indexerId,
@@ -122,10 +130,56 @@ public sealed interface CoordinatorEvent {
             Optional<Integer> exitCode,
             Duration duration,
             Duration held,
-            Optional<String> outputTail)
+            Optional<String> outputTail,
+            boolean killedChildren,
+            Optional<Duration> retryIn,
+            boolean abandoned)
             implements OfIndexer {
         public Released {
             repaired = List.copyOf(repaired);
+        }
+
+        /** A release without killed children or a follow-up. */
+        public Released(
+                String indexerId,
+                Instant at,
+                Run run,
+                String outcome,
+                Optional<String> detail,
+                List<String> repaired,
+                Optional<Integer> exitCode,
+                Duration duration,
+                Duration held,
+                Optional<String> outputTail) {
+            this(
+                    indexerId,
+                    at,
+                    run,
+                    outcome,
+                    detail,
+                    repaired,
+                    exitCode,
+                    duration,
+                    held,
+                    outputTail,
+                    /* killedChildren= */ false,
+                    Optional.empty(),
+                    /* abandoned= */ false);
+        }
+
+        public boolean succeeded() {
+            return RunOutcome.SUCCEEDED.label().equals(outcome);
+        }
+
+        /** Whether the command failed or timed out, as opposed to being interrupted. */
+        public boolean failed() {
+            return RunOutcome.FAILED.label().equals(outcome)
+                    || RunOutcome.TIMED_OUT.label().equals(outcome);
+        }
+
+        /** Whether the run was interrupted and is still pending, so that a node repeats it. */
+        public boolean awaitsRepeat() {
+            return !abandoned && RunOutcome.isCutShort(outcome);
         }
 
         @Override

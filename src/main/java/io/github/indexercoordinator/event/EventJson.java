@@ -108,6 +108,13 @@ public record EventJson(String node) {
                 .put("durationMs", released.duration().toMillis())
                 .put("heldMs", released.held().toMillis())
                 .put("outputTail", released.outputTail().orElse(null));
+        released.retryIn().ifPresent(delay -> json.put("retryInMs", delay.toMillis()));
+        if (released.killedChildren()) {
+            json.put("killedChildren", true);
+        }
+        if (released.abandoned()) {
+            json.put("abandoned", true);
+        }
         return released.repaired().isEmpty() ? json : json.put("repaired", new JsonArray(released.repaired()));
     }
 

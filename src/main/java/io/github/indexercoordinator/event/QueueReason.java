@@ -7,10 +7,16 @@ public enum QueueReason {
     /** The present run of its indexer. */
     HELD,
     /** A run of its group, or those that asked before it. */
-    GROUP;
+    GROUP,
+    /** A node that the job's {@code nodes} setting allows. */
+    NODES,
+    /** A node with fewer than {@code maxRuns} runs. */
+    MAX_RUNS,
+    /** The end of the wait that follows a lock store's data loss. */
+    RECOVERY;
 
     /** The name in events. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.event;
 
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Collection;
@@ -23,11 +24,16 @@ public record RunLengths(Optional<Duration> usual, Optional<Duration> tooLong) {
      * @param timeout after which a run is ended; zero: never
      */
     public static RunLengths of(Collection<JsonObject> released, Duration timeout) {
-        List<Duration> lengths = released.stream()
-                .filter(event -> "succeeded".equals(event.getValue("outcome")))
-                .map(event -> event.getValue("durationMs"))
-                .filter(Number.class::isInstance)
-                .map(length -> Duration.ofMillis(((Number) length).longValue()))
+        List<Released> successes = released.stream()
+                .flatMap(event -> EventReader.read(event, Released.class).stream())
+                .filter(Released::succeeded)
+                .toList();
+        // An exec may run any command, so its duration counts only for a job that has no runs of its own.
+        RunKind measured =
+                successes.stream().anyMatch(end -> end.run().kind() == RunKind.JOB) ? RunKind.JOB : RunKind.EXEC;
+        List<Duration> lengths = successes.stream()
+                .filter(end -> end.run().kind() == measured)
+                .map(Released::duration)
                 .filter(length -> length.compareTo(LONGEST) < 0)
                 .sorted()
                 .toList();

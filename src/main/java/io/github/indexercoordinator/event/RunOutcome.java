@@ -30,6 +30,11 @@ public enum RunOutcome {
         return this == LOCK_LOST || this == INTERRUPTED;
     }
 
+    /** Whether this label names an outcome that is {@link #cutShort}. */
+    public static boolean isCutShort(String label) {
+        return LOCK_LOST.label().equals(label) || INTERRUPTED.label().equals(label);
+    }
+
     /** The name in events and records, {@code timed-out}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

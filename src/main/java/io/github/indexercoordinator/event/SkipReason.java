@@ -15,7 +15,14 @@ public enum SkipReason {
     /** Not enough lock stores responded. */
     UNAVAILABLE,
     /** Each node that began its run has died. */
-    GIVEN_UP;
+    GIVEN_UP,
+    /** The job's {@code nodes} setting excludes this node, and the trigger was not stored. */
+    NOT_ELIGIBLE;
+
+    /** Whether skipping was the intended result. Otherwise the trigger is lost unless another node accepts it. */
+    public boolean deliberate() {
+        return this == HELD || this == DUPLICATE || this == PAUSED;
+    }
 
     /** The name in events. */
     public String label() {

@@ -2,6 +2,10 @@ package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.contention.Contention;
+import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
+import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.RecentEvents.Told;
 import io.github.indexercoordinator.event.RunLengths;
@@ -109,8 +113,10 @@ public final class OverviewRoutes implements HttpRoutes {
         looks.heard(event.indexer());
         groupsOf.getOrDefault(event.indexer(), List.of()).forEach(groups::heard);
         if (event.indexer().isEmpty()
-                && new JsonObject(event.text()).getValue("event") instanceof String name
-                && name.startsWith("store-")) {
+                && EventReader.read(new JsonObject(event.text()))
+                        .map(PublishedEvent::event)
+                        .filter(read -> read instanceof StoreDown || read instanceof StoreUp)
+                        .isPresent()) {
             looks.heardOfStores();
             groups.heardOfStores();
         }

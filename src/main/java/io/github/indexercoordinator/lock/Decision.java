@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,8 +189,10 @@ public final class Decision {
         if (ours && need <= last.fence()) {
             return last; // its beginning was not confirmed: the same run begins now
         }
-        Ledger.Request by = asked.orElseGet(() ->
-                ledger.wanted() > last.fence() ? ledger.next() : last.info().request());
+        // An exec or socket lock that got in first has a larger fence, but did not answer the queued trigger.
+        boolean queued = ledger.wanted() > last.fence() || last.info().kind() != RunKind.JOB;
+        Ledger.Request by =
+                asked.orElseGet(() -> queued ? ledger.next() : last.info().request());
         RunInfo info = unfinished(ledger) && !ours
                 ? last.info().repeatedBy(terms.node(), by, last, clock)
                 : RunInfo.begun(terms.node(), by, ledger.owed() ? Reason.QUEUED : Reason.TRIGGER, clock);
@@ -201,7 +204,7 @@ public final class Decision {
     private static boolean unfinished(Ledger ledger) {
         return ledger.settled() < ledger.fence()
                 && ledger.fence() <= ledger.wanted()
-                && !RunInfo.byExec(ledger.last().info().source());
+                && ledger.last().info().kind() == RunKind.JOB;
     }
 
     private static long micros(Duration time) {

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.RunKind;
+
 /**
  * What people want to know of a run. Absent texts are empty, absent times 0; times are milliseconds since 1970. Immutable.
  *
@@ -29,8 +31,6 @@ public record RunInfo(
         String detail,
         long endedAt,
         Failures failures) {
-    /** The source of what somebody runs by {@code exec}. */
-    public static final String EXEC = "exec";
 
     /** Nothing is known. */
     public static final RunInfo NONE = new RunInfo("", "", "", Reason.TRIGGER, 0, "", "", 0, "", "", 0, Failures.NONE);
@@ -77,7 +77,19 @@ public record RunInfo(
      * @param clock µs since 1970
      */
     static RunInfo begun(String node, Ledger.Request by, Reason reason, long clock) {
-        return new RunInfo(node, by.trigger(), by.source(), reason, 1, "", "", clock / 1000, "", "", 0, Failures.NONE);
+        return new RunInfo(
+                node,
+                by.trigger(),
+                RunKind.jobSource(by.source()),
+                reason,
+                1,
+                "",
+                "",
+                clock / 1000,
+                "",
+                "",
+                0,
+                Failures.NONE);
     }
 
     /** This run is begun once more, on another node or after an interruption. */
@@ -85,7 +97,7 @@ public record RunInfo(
         return new RunInfo(
                 other,
                 by.trigger(),
-                by.source(),
+                RunKind.jobSource(by.source()),
                 run.tries() > 0 ? Reason.TAKEOVER : Reason.HANDOFF,
                 attempt + 1,
                 OwnerToken.runId(run.token()),
@@ -109,17 +121,22 @@ public record RunInfo(
      */
     public static RunInfo exec(String node, String program) {
         return new RunInfo(
-                node, "", (EXEC + " " + program).strip(), Reason.TRIGGER, 1, "", "", 0, "", "", 0, Failures.NONE);
+                node, "", RunKind.execSource(program), Reason.TRIGGER, 1, "", "", 0, "", "", 0, Failures.NONE);
     }
 
     /** Whether this is the source of an {@code exec}, which is no run of its indexer's command. */
     public static boolean byExec(String source) {
-        return source.equals(EXEC) || source.startsWith(EXEC + " ");
+        return RunKind.of(source) != RunKind.JOB;
+    }
+
+    /** What the lock was taken for. Older nodes may record a job run with the source of an exec. */
+    public RunKind kind() {
+        return trigger.isEmpty() && reason == Reason.TRIGGER ? RunKind.of(source) : RunKind.JOB;
     }
 
     /** Which program has asked a node for the locks, for people; empty for any other run. */
     public String program() {
-        return byExec(source) ? source.substring(EXEC.length()).strip() : "";
+        return RunKind.program(source);
     }
 
     /** The same, begun at a moment. */
@@ -133,7 +150,9 @@ public record RunInfo(
     }
 
     RunInfo ended(String how, String why, long at, String runId) {
-        return with(startedAt, how, why, at, failures.after(how, at, node, runId));
+        // Giving up concerns the job's pending run, even if a socket lock came in between.
+        boolean counts = kind().countsAsResult() || how.equals(LastRun.GIVEN_UP);
+        return with(startedAt, how, why, at, counts ? failures.after(how, at, node, runId) : failures);
     }
 
     /** This run after the one before it. */

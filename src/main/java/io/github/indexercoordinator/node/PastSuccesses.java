@@ -35,7 +35,8 @@ record PastSuccesses(LastSuccesses successes, History history, LockOperations lo
     private Future<Boolean> inRecord(String indexer) {
         return locks.status(indexer).map(status -> {
             RunInfo last = status.ledger().last().info();
-            boolean succeeded = RunOutcome.SUCCEEDED.label().equals(last.outcome()) && !RunInfo.byExec(last.source());
+            boolean succeeded = RunOutcome.SUCCEEDED.label().equals(last.outcome())
+                    && last.kind().countsAsResult();
             if (succeeded) {
                 successes.succeeded(indexer, Instant.ofEpochMilli(last.endedAt()));
             }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.trigger;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
@@ -15,6 +16,10 @@ import java.util.Optional;
 public record Trigger(String indexer, Optional<String> id, String source, boolean broadcast) {
     /** The source of one of which only that it came is known. */
     public static final String UNKNOWN_SOURCE = "unknown";
+
+    public Trigger {
+        source = RunKind.jobSource(source);
+    }
 
     /** One that this node alone hears. */
     public Trigger(String indexer, Optional<String> id, String source) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.event;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.vertx.core.json.JsonObject;
@@ -30,7 +31,17 @@ class RunLengthsTest {
         assertEquals(new RunLengths(Optional.empty(), Optional.empty()), RunLengths.of(List.of(), Duration.ZERO));
     }
 
+    @Test
+    void socketLocksNeverCountAndExecCountsOnlyWithoutJobRuns() {
+        JsonObject hold = run("succeeded", 0).put("source", "exec of root");
+        JsonObject exec = run("succeeded", 5).put("source", "exec");
+        assertThat(RunLengths.of(List.of(hold, hold, exec, run("succeeded", 600)), TIMEOUT)
+                        .usual())
+                .contains(Duration.ofMinutes(10));
+        assertThat(RunLengths.of(List.of(hold, hold, exec), TIMEOUT).usual()).contains(Duration.ofSeconds(5));
+    }
+
     private static JsonObject run(String outcome, long seconds) {
-        return new JsonObject().put("outcome", outcome).put("durationMs", seconds * 1000);
+        return new JsonObject().put("event", "released").put("outcome", outcome).put("durationMs", seconds * 1000);
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -137,5 +138,57 @@ final class DecisionTest {
         Answer after = decide(first.ledger(), false, false, SKIP);
         assertEquals(Kind.GRANTED, after.kind());
         assertEquals(RunInfo.Reason.QUEUED, after.ledger().last().info().reason());
+    }
+
+    @Test
+    void queuedRunKeepsItsTriggerWhenAnExecGetsInFirst() {
+        Ledger queued = completed(decide(begun(9), true, false, QUEUE, ask("t")).ledger());
+        RunInfo run = decide(afterExec(queued, RunInfo.exec("web2")), false, false, QUEUE)
+                .ledger()
+                .last()
+                .info();
+        assertThat(run.trigger()).isEqualTo("t");
+        assertThat(run.source()).isEqualTo("test");
+    }
+
+    @Test
+    void socketLockKeepsTheJobsFailuresAndExecClearsThem() {
+        Ledger failed = begun(9).ended(begun(9).last().ended("failed", "", 1), true);
+        assertThat(afterExec(failed, RunInfo.exec("web2", "of root"))
+                        .last()
+                        .info()
+                        .failures()
+                        .times())
+                .isOne();
+        assertThat(afterExec(failed, RunInfo.exec("web2"))
+                        .last()
+                        .info()
+                        .failures()
+                        .times())
+                .isZero();
+    }
+
+    @Test
+    void resumeContinuesOnlyAnUnfinishedRunThatNothingHasFollowed() {
+        Sight free = new Sight(false, false, NOW, ASKED);
+        Ledger held =
+                Decision.exec(Ledger.NONE, free, RunInfo.exec("web1"), "mine").ledger();
+        assertThat(Decision.resume(held, free, "mine")).isEqualTo(new Answer(Kind.GRANTED, held, true, List.of()));
+
+        Ledger ended = held.ended(held.last().over("succeeded", 1), false);
+        assertThat(List.of(
+                        Decision.resume(held, free, "other"),
+                        Decision.resume(held, new Sight(true, false, NOW, ASKED), "mine"),
+                        Decision.resume(held, new Sight(false, true, NOW, ASKED), "mine"),
+                        Decision.resume(ended, free, "mine"),
+                        Decision.resume(afterExec(held, RunInfo.exec("web2")), free, "mine"),
+                        Decision.resume(Ledger.NONE, free, "mine")))
+                .noneMatch(Answer::granted);
+    }
+
+    private static Ledger afterExec(Ledger ledger, RunInfo info) {
+        Ledger held = Decision.exec(ledger, new Sight(false, false, NOW + SECOND, ASKED), info, "exec")
+                .ledger();
+        return held.ended(held.last().over("succeeded", 2), false);
     }
 }
