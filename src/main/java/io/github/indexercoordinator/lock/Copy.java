@@ -1,26 +1,54 @@
 package io.github.indexercoordinator.lock;
 
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A ledger as a store has shown it. Stores compare texts, programs compare what they mean: so a program that writes the same things in
- * another order disturbs nobody.
+ * A ledger as one store holds it. Stores compare the text, and nodes compare its meaning.
  *
- * @param readable false for a text that is no ledger: it counts as none, and is replaced by the next write
+ * @param ledger everything that could be read from the text
+ * @param fault why the text could not be read in full
  */
-record Copy(String text, Ledger ledger, boolean readable) {
-    static final Copy NONE = new Copy("", Ledger.NONE, true);
+record Copy(String text, Ledger ledger, UnknownFields unknown, Optional<LedgerFault> fault) {
+    static final Copy NONE = new Copy("", Ledger.NONE, UnknownFields.NONE, Optional.empty());
+
+    private static final Comparator<Ledger> PROGRESS = Comparator.comparingLong(Ledger::fence)
+            .thenComparingLong(ledger -> ledger.last().info().endedAt())
+            .thenComparingLong(Ledger::wanted)
+            .thenComparingInt(ledger -> ledger.pause().number());
 
     static Copy of(String text) {
-        if (text.isEmpty()) {
-            return NONE;
-        }
-        Optional<Ledger> read = LedgerText.read(text);
-        return new Copy(text, read.orElse(Ledger.NONE), read.isPresent());
+        return text.isEmpty() ? NONE : LedgerText.read(text);
     }
 
-    /** How a ledger is written over this one. */
+    boolean corrupt() {
+        return fault.isPresent() && fault.get().kind() == LedgerFault.Kind.CORRUPT;
+    }
+
+    boolean newerFormat() {
+        return fault.isPresent() && fault.get().kind() == LedgerFault.Kind.NEWER_FORMAT;
+    }
+
+    /** Takes the unknown fields from the most advanced of the stores' copies, if this one is behind it. */
+    Copy withUnknownFieldsOfNewest(Collection<Copy> copies) {
+        Copy newest = this;
+        for (Copy copy : copies) {
+            if (PROGRESS.compare(copy.ledger, newest.ledger) > 0) {
+                newest = copy;
+            }
+        }
+        return new Copy(text, ledger, newest.unknown, fault);
+    }
+
+    /** The text that replaces this one. A text in a newer format is never changed. */
     String textOf(Ledger next) {
-        return readable && next.equals(ledger) ? text : LedgerText.write(next);
+        boolean unchanged = fault.isEmpty() && next.equals(ledger);
+        return unchanged || newerFormat() ? text : LedgerText.write(next, unknown.carriedTo(next));
+    }
+
+    /** The store's copy after it has applied a write of {@code next}. */
+    Copy after(LockStore.Write write, Ledger next) {
+        return newerFormat() ? this : new Copy(write.next(), next, unknown.carriedTo(next), Optional.empty());
     }
 }

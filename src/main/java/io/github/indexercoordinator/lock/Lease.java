@@ -171,18 +171,23 @@ public final class Lease {
         }
         part.asking = true;
         Duration sent = clock.now();
-        Ledger next = part.copy.ledger().join(known);
-        Write write =
-                Write.hold(contest.names(), part.copy, next, grant.run().token(), contest.ttl(), Optional.empty());
+        Copy base = baseForWrite(part);
+        Ledger next = base.ledger().join(known);
+        Write write = Write.hold(contest.names(), base, next, grant.run().token(), contest.ttl(), Optional.empty());
         Runnable answered = listener.renewing(part.store.name());
         part.store.write(write).onComplete(answer -> {
             answered.run();
             part.asking = false;
             part.silent = answer.failed();
             if (!over) {
-                renewed(part, sent, new Copy(write.next(), next, true), answer);
+                renewed(part, sent, base.after(write, next), answer);
             }
         });
+    }
+
+    private Copy baseForWrite(Part part) {
+        return part.copy.withUnknownFieldsOfNewest(
+                parts.stream().map(each -> each.copy).toList());
     }
 
     private void renewed(Part part, Duration sent, Copy written, AsyncResult<View> answer) {
@@ -208,7 +213,9 @@ public final class Lease {
         // As long as the lock is ours, a later run has not begun: somebody was let win too late, and has written that
         // down.
         boolean gone = shown.locks().stream().anyMatch(lock -> lock.owner().isEmpty());
-        if (other.isPresent() || (gone && copy.ledger().fence() > grant.run().fence())) {
+        boolean superseded =
+                copy.newerFormat() || copy.ledger().fence() > grant.run().fence();
+        if (other.isPresent() || (gone && superseded)) {
             lose(how(other, copy.ledger()));
         } else {
             learn(part, copy);
@@ -321,10 +328,10 @@ public final class Lease {
 
         /** Whether the store has it; later, if it does not respond. */
         Future<Boolean> in(Part part, Optional<Announcement> event) {
-            Ledger next = end.apply(part.copy.ledger().join(memory.ledger()));
+            Copy base = baseForWrite(part);
+            Ledger next = end.apply(base.ledger().join(memory.ledger()));
             memory.learn(next); // first, for the run is over even if no store ever hears of it
-            Write write =
-                    Write.free(contest.names(), part.copy, next, grant.run().token(), event);
+            Write write = Write.free(contest.names(), base, next, grant.run().token(), event);
             return part.store.write(write).transform(answer -> {
                 if (answer.failed()) {
                     again(part, event);
@@ -335,10 +342,7 @@ public final class Lease {
                     return in(part, event);
                 }
                 memory.shown(
-                        part.store,
-                        new Copy(write.next(), next, true),
-                        answer.result().clock(),
-                        clock.now());
+                        part.store, base.after(write, next), answer.result().clock(), clock.now());
                 informed.add(part.store);
                 if (informed.size() >= stores.quorum()) {
                     written.tryComplete();

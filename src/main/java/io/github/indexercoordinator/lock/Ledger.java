@@ -1,7 +1,10 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.lock.LedgerField.Stored;
+import io.github.indexercoordinator.lock.LedgerField.Tagged;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What is remembered of one indexer: in every lock store, and in every node's memory. Each part only ever grows, so two copies are
@@ -13,7 +16,7 @@ import java.util.Map;
  * @param settled the largest fence of a completed run: one that succeeded, failed or timed out
  * @param next the trigger that raised {@code wanted} last; for people
  * @param ids for each of the last trigger ids, by its {@linkplain Ask#key key}, the fence that was wanted for it
- * @param others what a later version has written and we do not know
+ * @param fields the values of each {@link LedgerField}, by name
  */
 public record Ledger(
         LastRun last,
@@ -22,7 +25,7 @@ public record Ledger(
         Request next,
         Pause pause,
         Map<String, Long> ids,
-        Map<String, Object> others) {
+        Map<String, Stored> fields) {
     /** Nothing is remembered. */
     public static final Ledger NONE = new Ledger(LastRun.NONE, 0, 0, Request.NONE, Pause.NONE, Map.of(), Map.of());
 
@@ -30,7 +33,7 @@ public record Ledger(
 
     public Ledger {
         ids = Map.copyOf(ids);
-        others = Map.copyOf(others);
+        fields = Map.copyOf(fields);
     }
 
     /**
@@ -54,23 +57,44 @@ public record Ledger(
         return last.fence();
     }
 
+    /** The newest value of a field, whichever run it describes. */
+    public <T> Optional<Tagged<T>> get(LedgerField<T> field) {
+        return Optional.ofNullable(fields.get(field.name())).flatMap(field::decode);
+    }
+
+    /** The value of a field, if it describes the run with this fencing token. */
+    public <T> Optional<T> get(LedgerField<T> field, long fence) {
+        return get(field).filter(tagged -> tagged.fence() == fence).map(Tagged::value);
+    }
+
+    /** Sets a field for the run with this fencing token, unless it already describes a later run. Idempotent. */
+    public <T> Ledger with(LedgerField<T> field, long fence, T value) {
+        String json = field.encoder().apply(value).encode();
+        Stored current = fields.get(field.name());
+        long revision = 0;
+        if (current != null && current.fence() == fence) {
+            revision = current.json().equals(json) ? current.revision() : current.revision() + 1;
+        }
+        Map<String, Stored> changed = new HashMap<>(fields);
+        changed.merge(field.name(), new Stored(fence, revision, json), Stored::join);
+        return new Ledger(last, wanted, settled, next, pause, ids, changed);
+    }
+
     /** Both copies' knowledge. */
     public Ledger join(Ledger other) {
         if (equals(other)) {
             return this;
         }
-        LastRun newest = last.join(other.last);
-        boolean ours = newest.equals(last);
-        Map<String, Object> unknown = new HashMap<>(ours ? other.others : others);
-        unknown.putAll(ours ? others : other.others);
+        Map<String, Stored> newestFields = new HashMap<>(fields);
+        other.fields.forEach((name, stored) -> newestFields.merge(name, stored, Stored::join));
         return new Ledger(
-                newest,
+                last.join(other.last),
                 Math.max(wanted, other.wanted),
                 Math.max(settled, other.settled),
                 wanted >= other.wanted ? next : other.next,
                 pause.join(other.pause),
                 join(ids, other.ids),
-                unknown);
+                newestFields);
     }
 
     private static Map<String, Long> join(Map<String, Long> some, Map<String, Long> more) {
@@ -90,23 +114,23 @@ public record Ledger(
 
     /** More trigger ids are known. */
     Ledger knowing(Map<String, Long> more) {
-        return new Ledger(last, wanted, settled, next, pause, join(ids, more), others);
+        return new Ledger(last, wanted, settled, next, pause, join(ids, more), fields);
     }
 
     /** A completed run with this fence or a larger one is owed. */
     Ledger wanting(long fence, Request by) {
-        return fence > wanted ? new Ledger(last, fence, settled, by, pause, ids, others) : this;
+        return fence > wanted ? new Ledger(last, fence, settled, by, pause, ids, fields) : this;
     }
 
     /** A run begins. */
     Ledger begun(LastRun run) {
         long owed = Math.max(wanted, run.fence());
-        return new Ledger(run, owed, settled, Request.NONE, pause, ids, others);
+        return new Ledger(run, owed, settled, Request.NONE, pause, ids, fields);
     }
 
     /** A run begins that wants nothing and settles nothing: that of {@code exec}. */
     Ledger held(LastRun run) {
-        return new Ledger(run, wanted, settled, next, pause, ids, others);
+        return new Ledger(run, wanted, settled, next, pause, ids, fields);
     }
 
     /**
@@ -117,12 +141,12 @@ public record Ledger(
      */
     public Ledger ended(LastRun run, boolean completed) {
         long done = completed ? Math.max(settled, run.fence()) : settled;
-        return new Ledger(last.join(run), wanted, done, next, pause, ids, others);
+        return new Ledger(last.join(run), wanted, done, next, pause, ids, fields);
     }
 
     /** Nobody repeats the last run any more. */
     Ledger givenUp(long at) {
-        return new Ledger(last.givenUp(at), wanted, Math.max(settled, fence()), next, pause, ids, others);
+        return new Ledger(last.givenUp(at), wanted, Math.max(settled, fence()), next, pause, ids, fields);
     }
 
     /**
@@ -132,11 +156,11 @@ public record Ledger(
      */
     Ledger revoked(String by, long at) {
         LastRun gone = last.revoked(by, at);
-        return new Ledger(gone, wanted, gone.fence(), next, pause, ids, others);
+        return new Ledger(gone, wanted, gone.fence(), next, pause, ids, fields);
     }
 
     /** The same under another pause. */
     Ledger paused(Pause changed) {
-        return new Ledger(last, wanted, settled, next, changed, ids, others);
+        return new Ledger(last, wanted, settled, next, changed, ids, fields);
     }
 }

@@ -1,37 +1,43 @@
 package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.lock.Ledger.Request;
+import io.github.indexercoordinator.lock.LedgerField.Stored;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** A ledger as stores keep it: one JSON object. Zeros and empty values are left out; names that we do not know are kept. */
+/**
+ * The stored form of a ledger: one JSON object, without zeros and empty values. New fields and values keep the format
+ * number, because readers preserve what they do not know. Only a change that older readers would misread raises it.
+ */
 final class LedgerText {
+    /** Also the format of a ledger that names none. */
+    static final int FORMAT = 2;
+
     private static final int LONGEST_DETAIL = 200;
     private static final int LONGEST_SOURCE = 64;
-    private static final Set<String> KNOWN =
-            Set.of("fence run tries last wanted settled next pause pausedUntil pausedBy pauseReason pausedSince ids"
-                    .split(" "));
 
     private LedgerText() {}
 
-    static String write(Ledger ledger) {
+    static String write(Ledger ledger, UnknownFields unknown) {
         LastRun last = ledger.last();
         Pause pause = ledger.pause();
         JsonObject json = new JsonObject();
+        put(json, "format", FORMAT);
         put(json, "fence", last.fence());
         put(json, "run", last.token());
         put(json, "tries", last.tries());
-        put(json, "last", info(last.info()));
+        put(json, "last", info(last.info()).mergeIn(unknown.inLast()));
         put(json, "wanted", ledger.wanted());
         put(json, "settled", ledger.settled());
-        put(json, "next", request(ledger.next()));
+        put(json, "next", request(ledger.next()).mergeIn(unknown.inNext()));
         put(json, "pause", pause.number());
         put(json, "pausedUntil", pause.until());
         put(json, "pausedBy", pause.by());
@@ -42,8 +48,17 @@ final class LedgerText {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(id -> ids.put(id.getKey(), id.getValue()));
         put(json, "ids", ids);
-        ledger.others().forEach(json::put);
-        return json.encode();
+        JsonObject fields = new JsonObject();
+        new TreeMap<>(ledger.fields()).forEach((name, stored) -> fields.put(name, field(stored)));
+        put(json, "fields", fields);
+        return json.mergeIn(unknown.topLevel()).encode();
+    }
+
+    private static JsonObject field(Stored stored) {
+        JsonObject json = new JsonObject();
+        put(json, "fence", stored.fence());
+        put(json, "revision", stored.revision());
+        return json.put("value", new JsonObject(stored.json()));
     }
 
     private static JsonObject info(RunInfo info) {
@@ -91,64 +106,101 @@ final class LedgerText {
         return text.length() <= longest ? text : text.substring(0, longest);
     }
 
-    /** Reads one; empty for a text that is none. */
-    static Optional<Ledger> read(String text) {
+    /** Reads as much of a stored text as possible, so that one bad value never discards a pause or a pending run. */
+    static Copy read(String text) {
+        Optional<FieldReader> json = parse(text);
+        if (json.isEmpty()) {
+            return unreadable(text, LedgerFault.corrupt("not a JSON object"));
+        }
+        long format = json.get().number("format");
+        return format > FORMAT ? unreadable(text, LedgerFault.newerFormat(format)) : readFields(text, json.get());
+    }
+
+    private static Optional<FieldReader> parse(String text) {
         try {
-            return Optional.of(read(new JsonObject(text)));
-        } catch (DecodeException | ClassCastException | IllegalArgumentException | NullPointerException strange) {
+            return Json.decodeValue(text) instanceof JsonObject json
+                    ? Optional.of(new FieldReader(json))
+                    : Optional.empty();
+        } catch (DecodeException malformed) {
             return Optional.empty();
         }
     }
 
-    private static Ledger read(JsonObject json) {
-        LastRun last = new LastRun(
-                json.getLong("fence", 0L),
-                json.getString("run", ""),
-                json.getInteger("tries", 0),
-                info(json.getJsonObject("last", new JsonObject())));
-        JsonObject next = json.getJsonObject("next", new JsonObject());
-        Map<String, Long> ids = new HashMap<>();
-        JsonObject known = json.getJsonObject("ids", new JsonObject());
-        known.fieldNames().forEach(id -> ids.put(id, known.getLong(id)));
-        Map<String, Object> others = new HashMap<>(json.getMap());
-        others.keySet().removeAll(KNOWN);
-        others.values().removeIf(Objects::isNull);
-        return new Ledger(
-                last,
-                json.getLong("wanted", 0L),
-                json.getLong("settled", 0L),
-                new Request(next.getString("trigger", ""), next.getString("source", ""), next.getLong("at", 0L)),
-                new Pause(
-                        json.getInteger("pause", 0),
-                        json.getLong("pausedUntil", 0L),
-                        json.getString("pausedBy", ""),
-                        json.getString("pauseReason", ""),
-                        json.getLong("pausedSince", 0L)),
-                ids,
-                others);
+    private static Copy unreadable(String text, LedgerFault fault) {
+        return new Copy(text, Ledger.NONE, UnknownFields.NONE, Optional.of(fault));
     }
 
-    private static RunInfo info(JsonObject json) {
-        String reason = json.getString("reason", Reason.TRIGGER.name());
-        int failures = json.getInteger("failures", 0);
+    private static Copy readFields(String text, FieldReader json) {
+        FieldReader last = json.object("last");
+        FieldReader next = json.object("next");
+        Ledger ledger = new Ledger(
+                new LastRun(json.number("fence"), json.text("run"), json.count("tries"), readInfo(last)),
+                json.number("wanted"),
+                json.number("settled"),
+                new Request(next.text("trigger"), next.text("source"), next.number("at")),
+                new Pause(
+                        json.count("pause"),
+                        json.number("pausedUntil"),
+                        json.text("pausedBy"),
+                        json.text("pauseReason"),
+                        json.number("pausedSince")),
+                readIds(json.object("ids")),
+                readTaggedFields(json.object("fields")));
+        Optional<LedgerFault> fault = json.invalid().stream()
+                .findFirst()
+                .map(name -> LedgerFault.corrupt(Json.encode(cut(name, LONGEST_SOURCE)) + " has the wrong type"));
+        return new Copy(text, ledger, new UnknownFields(ledger, json.unread(), last.unread(), next.unread()), fault);
+    }
+
+    private static Map<String, Long> readIds(FieldReader json) {
+        Map<String, Long> ids = new HashMap<>();
+        json.names().forEach(id -> ids.put(id, json.number(id)));
+        return ids;
+    }
+
+    private static Map<String, Stored> readTaggedFields(FieldReader json) {
+        Map<String, Stored> fields = new HashMap<>();
+        for (String name : json.names()) {
+            FieldReader field = json.object(name);
+            String value = field.object("value").unread().encode();
+            fields.put(name, new Stored(field.number("fence"), field.number("revision"), value));
+        }
+        return fields;
+    }
+
+    private static RunInfo readInfo(FieldReader json) {
+        int failures = json.count("failures");
+        String failingNode = json.text("failingNode");
         return new RunInfo(
-                json.getString("node", ""),
-                json.getString("trigger", ""),
-                json.getString("source", ""),
-                Reason.valueOf(reason.toUpperCase(Locale.ROOT)),
-                json.getInteger("attempt", 0),
-                json.getString("previousRun", ""),
-                json.getString("previousNode", ""),
-                json.getLong("startedAt", 0L),
-                json.getString("outcome", ""),
-                json.getString("detail", ""),
-                json.getLong("endedAt", 0L),
+                json.text("node"),
+                json.text("trigger"),
+                json.text("source"),
+                readReason(json),
+                json.count("attempt"),
+                json.text("previousRun"),
+                json.text("previousNode"),
+                json.number("startedAt"),
+                json.text("outcome"),
+                json.text("detail"),
+                json.number("endedAt"),
                 new RunInfo.Failures(
                         failures,
-                        json.getLong("failingSince", 0L),
-                        json.getString("error", ""),
+                        json.number("failingSince"),
+                        json.text("error"),
                         // Older versions write neither: the last run is then the best guess.
-                        json.getString("failingNode", failures == 0 ? "" : json.getString("node", "")),
-                        json.getString("failingRun", "")));
+                        failingNode.isEmpty() && failures != 0 ? json.text("node") : failingNode,
+                        json.text("failingRun")));
+    }
+
+    /** An unknown reason is read as an ordinary trigger and is preserved like an unknown field. */
+    private static Reason readReason(FieldReader json) {
+        String name = json.text("reason");
+        Optional<Reason> known = Stream.of(Reason.values())
+                .filter(reason -> reason.name().equalsIgnoreCase(name))
+                .findFirst();
+        if (known.isEmpty() && !name.isEmpty()) {
+            json.unread().put("reason", name);
+        }
+        return known.orElse(Reason.TRIGGER);
     }
 }

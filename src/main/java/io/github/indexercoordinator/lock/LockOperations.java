@@ -115,11 +115,19 @@ public record LockOperations(LockStores stores) {
 
     private Future<Changed> change(String indexer, Function<LockStatus, Ledger> wish) {
         return status(indexer).compose(status -> {
+            for (Copy copy : status.copies().values()) {
+                if (copy.newerFormat()) {
+                    return Future.failedFuture(
+                            indexer + ": " + copy.fault().orElseThrow().message());
+                }
+            }
             Ledger next = wish.apply(status);
             Map<String, String> silent = new LinkedHashMap<>(status.silent());
             List<Future<View>> writes = new ArrayList<>();
             for (Member member : stores.members()) {
                 Optional.ofNullable(status.copies().get(member.name()))
+                        .map(copy ->
+                                copy.withUnknownFieldsOfNewest(status.copies().values()))
                         .ifPresent(copy -> writes.add(write(member.store(), indexer, copy, next, MOST_TRIES)
                                 .onFailure(cause -> silent.put(member.name(), String.valueOf(cause.getMessage())))));
             }

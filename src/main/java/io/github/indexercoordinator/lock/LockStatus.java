@@ -49,6 +49,13 @@ public record LockStatus(
         return new LockStatus(name, ledger, clock, holders, copies, silent);
     }
 
+    /** The copies of the ledger that cannot be read in full, by store name. */
+    public Map<String, LedgerFault> faults() {
+        Map<String, LedgerFault> faults = new LinkedHashMap<>();
+        copies.forEach((store, copy) -> copy.fault().ifPresent(fault -> faults.put(store, fault)));
+        return faults;
+    }
+
     /** Who has the lock, in the first store that shows anybody. */
     public Optional<Holder> holder() {
         return holders.values().stream().flatMap(Optional::stream).findFirst();
@@ -97,7 +104,7 @@ public record LockStatus(
         if (holder().isPresent()) {
             return holder().get().revoked() ? State.PAUSED : State.RUNNING;
         }
-        if (holders.isEmpty()) {
+        if (holders.isEmpty() || copies.values().stream().anyMatch(Copy::newerFormat)) {
             return State.UNKNOWN;
         }
         if (pausedFor().isPresent()) {

@@ -62,7 +62,8 @@ public final class Race {
     /** Since when every store has forgotten what this node knows. */
     private @Nullable Duration forgottenSince;
 
-    private String unreadable = "";
+    /** The fault last logged for each store, so that it is not logged at every poll. */
+    private final Map<LockStore, LedgerFault> reportedFaults = new HashMap<>();
 
     /**
      * What the races for an indexer have in common.
@@ -280,6 +281,11 @@ public final class Race {
                     memory.shown(view.getKey(), copy, view.getValue().clock(), clock.now());
                 }
             }
+            List<Copy> stored = List.copyOf(copies.values());
+            if (stored.stream().anyMatch(Copy::newerFormat)) {
+                return unanswered();
+            }
+            copies.replaceAll((store, copy) -> copy.withUnknownFieldsOfNewest(stored));
             Obstacles obstacles = Obstacles.in(views, copies, contest.names(), token);
             before = joined.last();
             now = views.values().stream().mapToLong(View::clock).max().orElse(0);
@@ -360,8 +366,11 @@ public final class Race {
             for (LockStore store : stores.toWrite()) {
                 @Nullable Copy copy = copies.get(store);
                 boolean lacks = copy != null && news && !copy.ledger().equals(answer.ledger());
+                boolean repair =
+                        copy != null && copy.corrupt() && !answer.ledger().equals(Ledger.NONE);
                 boolean mended = told != null && store.announces();
-                if (copy != null && (answer.granted() || obstacles.ours().contains(store) || lacks || mended)) {
+                if (copy != null
+                        && (answer.granted() || obstacles.ours().contains(store) || lacks || repair || mended)) {
                     order.add(store);
                 }
             }
@@ -406,7 +415,7 @@ public final class Race {
                 }
                 if (written.succeeded()) {
                     informed.add(store);
-                    copies.put(store, new Copy(write.next(), answer.ledger(), true));
+                    copies.put(store, copies.getOrDefault(store, Copy.NONE).after(write, answer.ledger()));
                     if (stores.votes(store, contest.ttl())) {
                         ends.put(store, sent.plus(contest.lease()));
                     }
@@ -481,13 +490,14 @@ public final class Race {
 
     private Copy read(LockStore store, View view) {
         Copy copy = memory.read(store, view.ledger());
-        if (!copy.readable() && !unreadable.equals(copy.text())) {
-            unreadable = copy.text();
+        LedgerFault fault = copy.fault().orElse(null);
+        if (fault == null) {
+            reportedFaults.remove(store);
+        } else if (!fault.equals(reportedFaults.put(store, fault))) {
             LOG.atWarn()
                     .addKeyValue("indexer", contest.names().get(0))
                     .addKeyValue("store", store.name())
-                    .log(
-                            "what the store remembers of this indexer cannot be read and counts as nothing; the next run replaces it");
+                    .log(fault.message());
         }
         return copy;
     }

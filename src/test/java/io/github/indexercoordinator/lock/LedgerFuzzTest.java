@@ -2,17 +2,16 @@ package io.github.indexercoordinator.lock;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 
 /** Others may write into a store what no ledger is. */
 class LedgerFuzzTest {
     @FuzzTest
     void whatIsReadIsWrittenAlike(byte[] text) {
-        LedgerText.read(new String(text, StandardCharsets.UTF_8)).ifPresent(ledger -> {
-            String written = LedgerText.write(ledger);
-            if (!LedgerText.read(written).equals(Optional.of(ledger))) {
-                throw new AssertionError(written);
-            }
-        });
+        Copy copy = Copy.of(new String(text, StandardCharsets.UTF_8));
+        String written = LedgerText.write(copy.ledger(), copy.unknown());
+        Copy reread = Copy.of(written);
+        if (reread.fault().isPresent() || !reread.ledger().equals(copy.ledger())) {
+            throw new AssertionError(written);
+        }
     }
 }

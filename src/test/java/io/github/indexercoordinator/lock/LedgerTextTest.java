@@ -15,7 +15,7 @@ final class LedgerTextTest {
         LastRun next =
                 new LastRun(2, "web3:1:fedcba9876543210", 1, begunOn("web3").after(failed.info()));
         Ledger ledger =
-                LedgerText.read(LedgerText.write(Ledger.NONE.begun(next))).orElseThrow();
+                LedgerText.read(Copy.NONE.textOf(Ledger.NONE.begun(next))).ledger();
         assertEquals(
                 new RunInfo.Failures(1, 7, "cannot open ./sitemap.sh", "web2", "0123456789abcdef"),
                 ledger.last().info().failures());
@@ -27,7 +27,7 @@ final class LedgerTextTest {
                 "{\"fence\":1,\"run\":\"" + WEB2 + "\",\"last\":{\"node\":\"web2\",\"failures\":3,\"failingSince\":7}}";
         assertEquals(
                 new RunInfo.Failures(3, 7, "", "web2", ""),
-                LedgerText.read(old).orElseThrow().last().info().failures());
+                LedgerText.read(old).ledger().last().info().failures());
     }
 
     private static RunInfo begunOn(String node) {
