@@ -35,6 +35,11 @@ import io.github.indexercoordinator.lock.redis.RedisKeys;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
 import io.github.indexercoordinator.magento.Backlogs;
 import io.github.indexercoordinator.magento.ShopDatabase;
+import io.github.indexercoordinator.records.MemoryRecordStore;
+import io.github.indexercoordinator.records.MysqlRecordStore;
+import io.github.indexercoordinator.records.RecordStore;
+import io.github.indexercoordinator.records.RedisRecordStore;
+import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -67,6 +72,7 @@ public final class Servers {
     private final Optional<ShopDatabase> shop;
     private final Optional<MysqlReads> reads;
     private final LockStores locks;
+    private final SharedRecords records;
 
     /**
      * Opens the connections. A node has one to Redis for each purpose, so that no heartbeat waits behind what others ask; a command has one
@@ -100,6 +106,7 @@ public final class Servers {
             }
             locks = new LockStores(members);
         }
+        records = new SharedRecords(recordStores(clock), locks.quorum());
         reads = configuration.magento().isPresent()
                 ? configuration.mysql().map(settings -> new MysqlReads(vertx, addresses.mysql(settings, "reads")))
                 : Optional.empty();
@@ -172,6 +179,19 @@ public final class Servers {
         return new MysqlLockStore(vertx, address, names, new SecureRandom(), health.of(MysqlLockStore.NAME));
     }
 
+    /** Records use the read connections, so that they never delay a node's lease heartbeats. */
+    private List<RecordStore> recordStores(BootClock clock) {
+        List<RecordStore> stores = new ArrayList<>();
+        redis.forEach(part -> stores.add(new RedisRecordStore(part.link(), eventNames(configuration).stream())));
+        if (mysql.isPresent() && !addresses.redlock()) {
+            String table = configuration.mysql().orElseThrow().table();
+            stores.add(new MysqlRecordStore(mysql.get().link(), table, configuration.lockKeys()));
+        }
+        return stores.isEmpty()
+                ? List.of(new MemoryRecordStore(() -> clock.now().toNanos() / 1000))
+                : stores;
+    }
+
     private Duration mysqlTimeout() {
         return configuration.mysql().orElseThrow().commandTimeout();
     }
@@ -208,6 +228,11 @@ public final class Servers {
     /** The lock stores: Redis first, then MySQL; where neither is configured, the memory of this process. */
     public LockStores locks() {
         return locks;
+    }
+
+    /** Fleet-wide state that belongs to no job, kept on the same servers as the locks. */
+    public SharedRecords records() {
+        return records;
     }
 
     /** What people do with the locks. */

@@ -47,6 +47,7 @@ final class ArchitectureTest {
             "lock",
             "event.redis",
             "event",
+            "records",
             "guard",
             "link",
             "config",

@@ -1,0 +1,29 @@
+package io.github.indexercoordinator.records;
+
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** One server's copy of the shared records. A failed future means that the server did not respond. */
+public interface RecordStore {
+    /** Reads the unexpired entries of a kind: the named one, or all of them. */
+    Future<Listing> read(String kind, Optional<String> name);
+
+    /**
+     * Atomically stores an entry unless an unexpired entry of that name has a version above {@code seenVersion}.
+     *
+     * @return whether the entry was stored
+     */
+    Future<Boolean> write(String kind, Entry entry, long seenVersion);
+
+    /** A stored text and the time until it expires. */
+    record Entry(String name, long version, String text, Duration timeLeft) {}
+
+    /**
+     * The result of a read.
+     *
+     * @param clock the server's time, in microseconds since 1970
+     */
+    record Listing(long clock, List<Entry> entries) {}
+}

@@ -1,0 +1,32 @@
+-- Reads or writes shared records. Each is a hash field with the value "VERSION EXPIRY_MS TEXT".
+-- KEYS: the hash of one kind
+-- ARGV: none to read all records; a name to read one; name, seen version, version, text, ttl in ms to write one
+-- A read returns {clock in µs, {{name, version, text, ms left}, ...}}. A write returns 1 if applied, otherwise 0.
+local hash, name = KEYS[1], ARGV[1]
+local time = redis.call('TIME')
+local now = time[1] * 1000 + math.floor(time[2] / 1000)
+
+local function unexpired(field, stored)
+  if not stored then return nil end
+  local version, expiry, text = stored:match('^(%d+) (%d+) (.*)$')
+  if version and tonumber(expiry) > now then return {field, version, text, expiry - now} end
+  -- pcall: reading must also work for a user without HDEL.
+  redis.pcall('HDEL', hash, field)
+  return nil
+end
+
+if #ARGV > 1 then
+  local seen, version, text, ttl = tonumber(ARGV[2]), ARGV[3], ARGV[4], tonumber(ARGV[5])
+  local current = unexpired(name, redis.call('HGET', hash, name))
+  if current and tonumber(current[2]) > seen then return 0 end
+  redis.call('HSET', hash, name, version .. string.format(' %.0f ', now + ttl) .. text)
+  if redis.call('PTTL', hash) < ttl then redis.call('EXPIRE', hash, math.ceil(ttl / 1000)) end
+  return 1
+end
+
+local fields = name and {name, redis.call('HGET', hash, name)} or redis.call('HGETALL', hash)
+local entries = {}
+for i = 1, #fields, 2 do
+  entries[#entries + 1] = unexpired(fields[i], fields[i + 1])
+end
+return {time[1] .. string.format('%06d', time[2]), entries}
