@@ -5,17 +5,18 @@ import io.github.indexercoordinator.cli.ExitCode;
 import io.github.indexercoordinator.cli.NodeRunner;
 import io.github.indexercoordinator.cli.Signals;
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.ThisUser;
 import io.github.indexercoordinator.http.TokenFile;
 import io.github.indexercoordinator.log.LogSetup;
+import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.node.NodeVertx;
-import io.github.indexercoordinator.node.ReloadWatch;
+import io.github.indexercoordinator.node.Reloader;
 import io.github.indexercoordinator.node.Version;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.vertx.core.Future;
@@ -25,13 +26,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,20 +47,41 @@ final class ForegroundNode implements NodeRunner {
     // What stopping may take beyond stop.wait and the longest killGrace; systemd's limit is to be 5 s above these.
     private static final Duration STOPPING_MARGIN = Duration.ofSeconds(4);
 
-    private final Supplier<HostResources> hosts;
+    private static final Duration FIRST_DISCOVERY = Duration.ofMinutes(1);
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofMinutes(5);
+
+    private final Callable<HostResources> hosts;
     private final ConfigurationSource source;
     private final CompletableFuture<Void> signalled = new CompletableFuture<>();
+    private final Semaphore reloadRequests = new Semaphore(0);
     private volatile @Nullable Vertx working;
 
     /**
      * A node that is not started yet.
      *
-     * @param hosts makes what a node needs of its host, anew for each configuration
-     * @param source reads the configuration again
+     * @param hosts creates the host resources when the node starts
+     * @param source reads the configuration for a reload
      */
-    ForegroundNode(Supplier<HostResources> hosts, ConfigurationSource source) {
+    ForegroundNode(Callable<HostResources> hosts, ConfigurationSource source) {
         this.hosts = hosts;
         this.source = source;
+    }
+
+    /** Handles signals from here on, so that a SIGHUP during startup causes a reload instead of killing the JVM. */
+    @Override
+    public void prepare() {
+        Signals.pass(signal -> {
+            if (signal.name().equals("HUP")) {
+                reloadRequests.release();
+                return;
+            }
+            LOG.atInfo().addKeyValue("signal", signal.name()).log("stopping");
+            boolean first = signalled.complete(null);
+            Vertx vertx = working;
+            if (!first && vertx != null) {
+                IndexerVerticle.stopNow(vertx.eventBus());
+            }
+        });
     }
 
     @Override
@@ -66,10 +89,8 @@ final class ForegroundNode implements NodeRunner {
         LogSetup.forNode(
                 configuration.log().format().name(), configuration.log().level());
         try {
-            passSignals();
-            Optional<Configuration> next = Optional.of(configuration);
-            while (next.isPresent()) {
-                next = runWith(next.get());
+            if (!signalled.isDone()) {
+                runWith(configuration);
             }
             return 0;
         } finally {
@@ -77,20 +98,7 @@ final class ForegroundNode implements NodeRunner {
         }
     }
 
-    private void passSignals() {
-        AtomicInteger signals = new AtomicInteger();
-        Signals.pass(signal -> {
-            LOG.atInfo().addKeyValue("signal", signal.name()).log("stopping");
-            signalled.complete(null);
-            Vertx vertx = working;
-            if (signals.incrementAndGet() > 1 && vertx != null) {
-                IndexerVerticle.stopNow(vertx.eventBus());
-            }
-        });
-    }
-
-    /** Returns the configuration to go on with; empty after a signal. */
-    private Optional<Configuration> runWith(Configuration configuration) throws Exception {
+    private void runWith(Configuration configuration) throws Exception {
         configuration.warnings().forEach(LOG::warn);
         if (configuration.indexers().isEmpty()) {
             LOG.warn("no indexers are configured: this node takes no triggers");
@@ -99,17 +107,17 @@ final class ForegroundNode implements NodeRunner {
             LOG.warn("this node runs as root, and so do its commands; run it as the user that owns their files");
         }
         Secret token = token(configuration);
-        HostResources host = hosts.get();
+        HostResources host = hosts.call();
         Vertx vertx = NodeVertx.start(host.metrics());
         working = vertx;
         try {
-            return work(vertx, new NodeVerticle(configuration, host, token), configuration);
+            work(vertx, new NodeVerticle(configuration, host, token), configuration);
         } finally {
             vertx.close().await(10, TimeUnit.SECONDS);
         }
     }
 
-    private Optional<Configuration> work(Vertx vertx, NodeVerticle node, Configuration configuration) throws Exception {
+    private void work(Vertx vertx, NodeVerticle node, Configuration configuration) throws Exception {
         String deployment =
                 vertx.deployVerticle(node).recover(ForegroundNode::explain).await();
         LOG.atInfo()
@@ -118,13 +126,40 @@ final class ForegroundNode implements NodeRunner {
                 .addKeyValue("indexers", configuration.indexers().size())
                 .addKeyValue("config", configuration.hash())
                 .log("started");
-        CompletableFuture<Configuration> changed = new CompletableFuture<>();
-        if (configuration.magento().filter(MagentoSettings::discover).isPresent()) {
-            ReloadWatch.deploy(vertx, configuration, source, changed::complete).await();
+        // A running job keeps the killGrace of the configuration that it started with.
+        AtomicLong killTimeMs = new AtomicLong(killTime(configuration).toMillis());
+        node.configuration().onChange(next -> {
+            killTimeMs.accumulateAndGet(killTime(next).toMillis(), Math::max);
+            LogSetup.setLevel(next.log().level());
+        });
+        // Reading a Magento installation can take half a minute and must not delay a stop.
+        Thread reloads = new Thread(() -> serveReloads(new Reloader(node, InstantSource.system())), "reload");
+        reloads.setDaemon(true);
+        reloads.start();
+        signalled.get();
+        stop(
+                vertx,
+                deployment,
+                Duration.ofMillis(killTimeMs.get())
+                        .plus(node.configuration().current().stop().waitFor()));
+    }
+
+    /** Reloads after each SIGHUP, and otherwise polls Magento for new indexers. */
+    private void serveReloads(Reloader reloader) {
+        ConfigurationLoader discovery =
+                ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess().insisting());
+        try {
+            for (Duration pause = FIRST_DISCOVERY; !signalled.isDone(); pause = DISCOVERY_INTERVAL) {
+                if (reloadRequests.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+                    reloadRequests.drainPermits();
+                    reloader.reload(source);
+                } else {
+                    reloader.rediscover(discovery);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
-        CompletableFuture.anyOf(signalled, changed).get();
-        stop(vertx, deployment, limit(configuration));
-        return signalled.isDone() ? Optional.empty() : Optional.of(changed.get());
     }
 
     /** A port that is taken is for the user to change. */
@@ -146,12 +181,12 @@ final class ForegroundNode implements NodeRunner {
         }
     }
 
-    private static Duration limit(Configuration configuration) {
+    private static Duration killTime(Configuration configuration) {
         Duration grace = configuration.indexers().values().stream()
                 .map(indexer -> indexer.killGrace())
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);
-        return configuration.stop().waitFor().plus(grace).plus(STOPPING_MARGIN);
+        return grace.plus(STOPPING_MARGIN);
     }
 
     private static Secret token(Configuration configuration) throws CommandFailure {

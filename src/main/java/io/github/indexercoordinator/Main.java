@@ -28,7 +28,7 @@ public final class Main {
         BootClock clock = SystemBootClock.ofThisHost();
         System.exit(CommandLines.create(
                         file -> load(MagentoInstallations.ofProcess(), file),
-                        configuration -> node(clock).run(configuration),
+                        node(clock),
                         new HostParts(clock, System.getenv(), () -> launcher(clock)))
                 .execute(args));
     }
@@ -38,12 +38,11 @@ public final class Main {
         return ConfigurationLoader.ofProcess(installations).load(file);
     }
 
-    private static ForegroundNode node(BootClock clock) throws CommandStartException {
-        CommandLauncher launcher = launcher(clock);
+    private static ForegroundNode node(BootClock clock) {
         return new ForegroundNode(
                 () -> new HostResources(
-                        clock, Clock.systemUTC(), launcher, NodeRegistry.ofThisProcess(), StatusText::read),
-                file -> load(MagentoInstallations.ofProcess().insisting(), file));
+                        clock, Clock.systemUTC(), launcher(clock), NodeRegistry.ofThisProcess(), StatusText::read),
+                file -> load(MagentoInstallations.ofProcess(), file));
     }
 
     private static CommandLauncher launcher(BootClock clock) throws CommandStartException {

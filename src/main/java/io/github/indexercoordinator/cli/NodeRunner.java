@@ -12,4 +12,7 @@ public interface NodeRunner {
      * @throws Exception when the node cannot be started
      */
     int run(Configuration configuration) throws Exception;
+
+    /** Called before the configuration is loaded, which can take seconds with Magento. */
+    default void prepare() {}
 }

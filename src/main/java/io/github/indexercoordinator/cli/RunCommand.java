@@ -8,8 +8,9 @@ import picocli.CommandLine.Command;
         name = "run",
         description = {
             "Starts a node in the foreground.",
-            "TERM or INT stops it: it takes no more triggers, waits stop.wait for running commands, ends the others, and releases the locks."
-                    + " A second signal ends the wait."
+            "SIGHUP reloads the configuration without interrupting running jobs.",
+            "SIGTERM or SIGINT stops the node: it waits up to stop.wait for running jobs, kills the rest and"
+                    + " releases their locks. A second signal skips the wait."
         })
 final class RunCommand implements Callable<Integer> {
     private final CoordinatorCommand root;
@@ -22,6 +23,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        nodes.prepare();
         return nodes.run(root.configuration());
     }
 }

@@ -20,6 +20,7 @@ import org.slf4j.event.Level;
  * @param hash eight hex digits over all that must be the same on every node (stores, names, terms, indexers), so that nodes can be compared
  * @param warnings what is allowed but looks like a mistake, to be logged once
  * @param maxRuns the limit on concurrent job runs on this node; 0 means no limit
+ * @param settings the same values by key, for comparing and printing
  */
 public record Configuration(
         Path file,
@@ -39,7 +40,8 @@ public record Configuration(
         Map<String, IndexerSettings> indexers,
         String hash,
         List<String> warnings,
-        int maxRuns) {
+        int maxRuns,
+        EffectiveSettings settings) {
     /** A configuration without a limit on concurrent runs. */
     public Configuration(
             Path file,
@@ -60,8 +62,25 @@ public record Configuration(
             String hash,
             List<String> warnings) {
         this(
-                file, node, namespace, redis, mysql, magento, lock, triggers, events, history, stop, http, door, log,
-                indexers, hash, warnings, 0);
+                file,
+                node,
+                namespace,
+                redis,
+                mysql,
+                magento,
+                lock,
+                triggers,
+                events,
+                history,
+                stop,
+                http,
+                door,
+                log,
+                indexers,
+                hash,
+                warnings,
+                0,
+                EffectiveSettings.NONE);
     }
 
     /** How locks are called in the stores. */

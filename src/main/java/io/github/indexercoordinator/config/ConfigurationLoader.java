@@ -61,7 +61,19 @@ public final class ConfigurationLoader {
      * @throws ConfigurationException if there is none, or with every fault in it
      */
     public Configuration load(@Nullable Path file) throws ConfigurationException {
-        ConfigurationFile found = ConfigurationFile.find(file, environment, workingDirectory, elsewhere);
+        return parse(ConfigurationFile.find(file, environment, workingDirectory, elsewhere));
+    }
+
+    /**
+     * Reads the Magento installation again. Edits to the file since it was loaded are ignored: they wait for a reload.
+     *
+     * @throws ConfigurationException if the installation cannot be read or conflicts with the file
+     */
+    public Configuration rediscover(Configuration active) throws ConfigurationException {
+        return parse(new ConfigurationFile(active.file(), active.settings().source()));
+    }
+
+    private Configuration parse(ConfigurationFile found) throws ConfigurationException {
         Document document = Document.empty(Place.file(found.path()));
         Faults faults = new Faults();
         Values values = new Values(document, faults);
@@ -70,7 +82,7 @@ public final class ConfigurationLoader {
         List<String> warnings = read(found.text(), document, faults, magento);
         NamedFiles files = new NamedFiles(values, folder);
         Configuration configuration = new ConfigurationReader(values, files, hostName)
-                .read(found.path(), document.indexers().keySet(), magento.settings(), warnings);
+                .read(found, document.indexers().keySet(), magento.settings(), warnings);
         faults.throwIfAny();
         return configuration;
     }

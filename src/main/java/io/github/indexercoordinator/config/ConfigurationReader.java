@@ -19,15 +19,15 @@ import java.util.function.Supplier;
 
 /** Makes the records of typed values. */
 record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hostName) {
-    private static final int HASH_DIGITS = 8;
 
-    Configuration read(Path file, Iterable<String> ids, Optional<MagentoSettings> magento, List<String> warnings) {
+    Configuration read(
+            ConfigurationFile file, Iterable<String> ids, Optional<MagentoSettings> magento, List<String> warnings) {
         RedisSettings redis = new RedisReader(values, files).read();
         Optional<MysqlSettings> mysql = new MysqlReader(values, files).read();
         LeaseReader leases = new LeaseReader(values, SlowestStore.of(redis, mysql));
         LockSettings lock = leases.lock();
         return new Configuration(
-                file,
+                file.path(),
                 node(),
                 namespace(redis.topology()),
                 redis,
@@ -39,12 +39,13 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
                 history(),
                 new StopSettings(values.get(Schema.STOP_WAIT)),
                 http(),
-                door(file),
+                door(file.path()),
                 new LogSettings(values.get(Schema.LOG_FORMAT), values.get(Schema.LOG_LEVEL)),
                 indexers(ids, leases, lock),
-                hash(values.shared()),
+                values.settings(file.text()).hash(),
                 warnings,
-                values.get(Schema.MAX_RUNS));
+                values.get(Schema.MAX_RUNS),
+                values.settings(file.text()));
     }
 
     private String node() {
@@ -94,13 +95,5 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
         reader.refuseNamesOfGroups(indexers.values());
         new JobPolicyReader(values).checkDependencies(indexers);
         return indexers;
-    }
-
-    /** Short enough to stand in a connection's name, long enough that two fleets' settings differ in it. */
-    private static String hash(Map<String, String> shared) {
-        StringBuilder text = new StringBuilder();
-        shared.forEach(
-                (path, value) -> text.append(path).append('=').append(value).append('\n'));
-        return Digest.hex("SHA-256", text.toString()).substring(0, HASH_DIGITS);
     }
 }

@@ -52,7 +52,7 @@ record LeaseReader(Values values, SlowestStore slowest) {
 
     private void checkSum(String section, Duration ttl, Duration heartbeat, Duration killGrace) {
         Duration needed = heartbeat.plus(slowest.commandTimeout()).plus(killGrace);
-        if (needed.compareTo(ttl) >= 0) {
+        if (!slowest.fits(ttl, heartbeat, killGrace)) {
             values.fault(
                     blamed(section),
                     "heartbeat " + show(heartbeat) + " + " + slowest.key() + " "

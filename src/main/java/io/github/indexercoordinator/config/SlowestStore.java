@@ -15,4 +15,9 @@ record SlowestStore(String key, Duration commandTimeout) {
                 .filter(second -> second.commandTimeout().compareTo(first.commandTimeout()) > 0)
                 .orElse(first);
     }
+
+    /** Whether a command can still be killed before its lease expires after one renewal has timed out. */
+    boolean fits(Duration ttl, Duration heartbeat, Duration killGrace) {
+        return heartbeat.plus(commandTimeout).plus(killGrace).compareTo(ttl) < 0;
+    }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 final class Values {
     private final Document document;
     private final Faults faults;
-    private final Map<String, String> shared = new TreeMap<>();
+    private final Map<String, EffectiveSettings.Setting> settings = new TreeMap<>();
 
     Values(Document document, Faults faults) {
         this.document = document;
@@ -16,19 +16,19 @@ final class Values {
     }
 
     <T> T get(Key<T> key) {
-        return get(key, key.path(), key.standard());
+        return get(key, key.standard());
     }
 
     /** The value, or what follows from other keys. */
     <T> T get(Key<T> key, T otherwise) {
-        return get(key, key.path(), otherwise);
+        return get(key, key.path(), otherwise, false);
     }
 
     /** An indexer's own value, or what it inherits. */
     <T> T of(String indexer, Key<T> key, T inherited) {
         String path = key.of(indexer);
         // What only this node has found must not make its configuration another one than that of others.
-        return document.found().contains(indexer) ? read(key, path, inherited) : get(key, path, inherited);
+        return get(key, path, inherited, document.found().contains(indexer));
     }
 
     boolean has(String path) {
@@ -50,16 +50,15 @@ final class Values {
         return Stream.of(paths).noneMatch(faults::concern);
     }
 
-    /** What must be the same on every node: values by path. */
-    Map<String, String> shared() {
-        return shared;
+    /** Every value that was read so far. */
+    EffectiveSettings settings(String source) {
+        return new EffectiveSettings(source, settings);
     }
 
-    private <T> T get(Key<T> key, String path, T otherwise) {
+    private <T> T get(Key<T> key, String path, T otherwise, boolean discovered) {
         T value = read(key, path, otherwise);
-        if (key.isHashed(value) && !document.found().contains(path)) {
-            shared.put(path, key.type().show(value));
-        }
+        boolean hashed = key.isHashed(value) && !discovered && !document.found().contains(path);
+        settings.put(path, new EffectiveSettings.Setting(value, key.type().show(value), hashed));
         return value;
     }
 

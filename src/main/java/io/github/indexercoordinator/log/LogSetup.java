@@ -60,9 +60,8 @@ public final class LogSetup {
             NeverBlockingAppender appender = new NeverBlockingAppender(context, QUEUED_LINES);
             appender.addAppender(console(context, format, "System.out"));
             appender.start();
-            context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.convertAnSLF4JLevel(level));
             context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
-            quieten(context, level);
+            setLevel(level);
             context.getLogger(OPENING).setLevel(Level.OFF);
             // Vert.x shows one gauge of its pools twice, of which Micrometer warns at each start.
             context.getLogger("io.micrometer").setLevel(Level.ERROR);
@@ -83,10 +82,12 @@ public final class LogSetup {
         return System.getProperty("logback.configurationFile") != null;
     }
 
-    /** Netty's DEBUG is about bytes and buffers; who asks for ours does not ask for that. */
-    private static void quieten(LoggerContext context, org.slf4j.event.Level level) {
-        if (level == org.slf4j.event.Level.DEBUG) {
-            context.getLogger("io.netty").setLevel(Level.INFO);
+    /** Changes a node's log level. */
+    public static void setLevel(org.slf4j.event.Level level) {
+        if (!isLeftToUser() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.convertAnSLF4JLevel(level));
+            // Netty's debug output is about buffers and would bury ours.
+            context.getLogger("io.netty").setLevel(level == org.slf4j.event.Level.DEBUG ? Level.INFO : null);
         }
     }
 

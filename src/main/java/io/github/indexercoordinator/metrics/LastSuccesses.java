@@ -23,7 +23,7 @@ public final class LastSuccesses {
 
     private final MeterRegistry registry;
     private final InstantSource clock;
-    private final Set<String> indexers;
+    private volatile Set<String> indexers;
     private final Map<String, Instant> last = new ConcurrentHashMap<>();
 
     /** @param indexers no others are shown */
@@ -33,8 +33,13 @@ public final class LastSuccesses {
         this.indexers = Set.copyOf(indexers);
     }
 
+    synchronized void setJobs(Set<String> jobs) {
+        indexers = Set.copyOf(jobs);
+        last.keySet().retainAll(jobs);
+    }
+
     /** A run has succeeded; an older one than is known changes nothing, nor does one that is dated in the future. */
-    public void succeeded(String indexer, Instant at) {
+    public synchronized void succeeded(String indexer, Instant at) {
         if (!indexers.contains(indexer) || at.isAfter(clock.instant().plus(AHEAD))) {
             return;
         }

@@ -16,7 +16,6 @@ import io.micrometer.core.instrument.Timer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +35,8 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     private final MeterRegistry registry;
     private final LongSupplier nanos;
     private final LastSuccesses successes;
-    private final Map<String, LastRun> runs = new HashMap<>();
+    private final Map<String, LastRun> runs = new ConcurrentHashMap<>();
+    private volatile Map<String, Duration> heartbeatIntervals = Map.of();
     /** By store. */
     private final Map<String, Timer> heartbeats = new ConcurrentHashMap<>();
 
@@ -52,13 +52,31 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
         this.registry = registry;
         this.nanos = nanos;
         successes = new LastSuccesses(registry, heartbeats.keySet(), clock);
-        heartbeats.forEach((indexer, heartbeat) -> runs.put(indexer, new LastRun(indexer, heartbeat)));
+        setJobs(heartbeats);
         Gauge.builder(
                         "indexer.runs.active",
                         runs,
                         all -> all.values().stream().filter(LastRun::holds).count())
                 .description("Runs that hold their locks on this node")
                 .register(registry);
+    }
+
+    /** Sets the current jobs and their heartbeat intervals. A removed job keeps its meters until its run ends. */
+    public synchronized void setJobs(Map<String, Duration> intervals) {
+        heartbeatIntervals = Map.copyOf(intervals);
+        successes.setJobs(intervals.keySet());
+        intervals.forEach((job, interval) -> runs.computeIfAbsent(job, added -> new LastRun(job, interval)));
+        runs.keySet().forEach(this::dropIfRemoved);
+    }
+
+    private synchronized void dropIfRemoved(String job) {
+        LastRun run = runs.get(job);
+        if (run != null && !heartbeatIntervals.containsKey(job) && !run.holds()) {
+            runs.remove(job);
+            registry.getMeters().stream()
+                    .filter(meter -> job.equals(meter.getId().getTag(INDEXER)))
+                    .forEach(registry::remove);
+        }
     }
 
     /** When each indexer has succeeded last. */
@@ -137,6 +155,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
             count("indexer.lock.lost", "Leases lost in mid-run", lost.indexerId(), "cause", lost.cause());
         } else if (event instanceof Released released) {
             released(released);
+            dropIfRemoved(released.indexerId());
         }
     }
 
@@ -171,7 +190,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     /** The last run of one indexer on this node: whether it holds its lock, and whether that is renewed in time. */
     private final class LastRun {
         private final String indexer;
-        private final Duration heartbeat;
+        private Duration heartbeat;
         private final Counter late;
         private boolean present;
         private long since;
@@ -206,6 +225,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
                 since = nanos.getAsLong();
                 renewed = since;
                 ttl = won.ttl();
+                heartbeat = heartbeatIntervals.getOrDefault(indexer, heartbeat);
                 startedAt = won.at().toEpochMilli() / 1000.0;
             } else if (event instanceof Heartbeat) {
                 countIfLate();

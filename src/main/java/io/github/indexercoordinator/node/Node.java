@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.contention.Contention;
@@ -67,12 +68,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -85,7 +83,10 @@ final class Node implements Readiness, StoreHealth.Listener {
     private static final Duration BEFORE_LATE_EVENTS = Duration.ofSeconds(1);
 
     private final Vertx vertx;
+    private final LiveConfiguration live;
+    /** The configuration at startup. Use it only for settings that need a restart. */
     private final Configuration configuration;
+
     private final HostResources host;
     private final EventJson json;
     private final RecentEvents recent;
@@ -107,27 +108,19 @@ final class Node implements Readiness, StoreHealth.Listener {
     private final List<RedisTriggerVerticle> redisTriggers;
     private final MagentoSide magento;
     private final FleetWatch fleet;
-    /** The indexers that each lock keeps from running beside others. */
-    private final Map<String, Set<String>> sharing = new HashMap<>();
-
     private final RunOutputs outputs;
     private final List<LiveOutputs> liveOutputs;
     private volatile boolean draining;
 
-    Node(Vertx vertx, Configuration configuration, HostResources host) {
+    Node(Vertx vertx, LiveConfiguration live, HostResources host) {
         this.vertx = vertx;
-        this.configuration = configuration;
+        this.live = live;
+        this.configuration = live.current();
         this.host = host;
         outputs = new RunOutputs(host.clock());
         json = new EventJson(configuration.node());
         recent = new RecentEvents(json, host.wallClock());
         health = new StoreHealth(host.wallClock(), this);
-        configuration
-                .indexers()
-                .values()
-                .forEach(indexer -> indexer.lockNames()
-                        .forEach(lock -> sharing.computeIfAbsent(lock, first -> new HashSet<>())
-                                .add(indexer.id())));
         servers = Servers.ofNode(vertx, configuration, host.clock(), health);
         presence = new Presence(configuration, servers);
         // A node alone has its locks in its memory.
@@ -135,12 +128,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         doorServers = doorVertx.isPresent() && Servers.shared(configuration)
                 ? Servers.ofCommand(doorVertx.get(), configuration, host.clock())
                 : servers;
-        metrics = new NodeMetrics(
-                host.metrics(),
-                configuration.indexers().values().stream()
-                        .collect(Collectors.toMap(IndexerSettings::id, IndexerSettings::heartbeat)),
-                host.wallClock(),
-                System::nanoTime);
+        metrics = new NodeMetrics(host.metrics(), heartbeats(), host.wallClock(), System::nanoTime);
         traces = new RunTraces(host.wallClock());
         magento = new MagentoSide(vertx, configuration, servers);
         fleet = new FleetWatch(servers, presence, new VertxTimers(vertx));
@@ -151,7 +139,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                 .map(link -> new LiveOutputs(link::send, Servers.eventNames(configuration)))
                 .toList();
         events = publishers();
-        known = new KnownIndexers(configuration.indexers().keySet());
+        known = new KnownIndexers(live);
         parser = new TriggerParser(known);
         rejections = new TriggerRejections(events, host.wallClock());
         FirstBringers bringers = new FirstBringers();
@@ -221,13 +209,13 @@ final class Node implements Readiness, StoreHealth.Listener {
 
     /** Any node has told an event, this one too. */
     private void heard(JsonObject event) {
-        liveOutputs.forEach(live -> live.heard(event, outputs::after));
+        liveOutputs.forEach(output -> output.heard(event, outputs::after));
         recent.heard(event);
         metrics.successes().heard(event);
         if (event.getValue("locks") instanceof JsonArray locks) {
-            Set<String> concerned = new HashSet<>();
-            locks.forEach(lock -> concerned.addAll(sharing.getOrDefault(String.valueOf(lock), Set.of())));
-            concerned.forEach(indexer -> IndexerVerticle.heard(vertx.eventBus(), indexer, event));
+            live.jobs().values().stream()
+                    .filter(job -> job.lockNames().stream().anyMatch(locks::contains))
+                    .forEach(job -> IndexerVerticle.heard(vertx.eventBus(), job.id(), event));
         }
     }
 
@@ -244,17 +232,20 @@ final class Node implements Readiness, StoreHealth.Listener {
         events.publish(new StoreDown(host.wallClock().instant(), store, error), false);
     }
 
-    List<IndexerVerticle> indexers() {
+    void start() {
         magento.start();
         fleet.start();
-        RunResources resources = resources();
-        return configuration.indexers().values().stream()
-                .map(settings -> new IndexerVerticle(
-                        settings, resources, configuration.stop().waitFor()))
-                .toList();
+        live.onChange(next -> {
+            metrics.setJobs(heartbeats());
+            readSuccesses();
+        });
     }
 
-    private RunResources resources() {
+    private Map<String, Duration> heartbeats() {
+        return live.jobs().values().stream().collect(Collectors.toMap(IndexerSettings::id, IndexerSettings::heartbeat));
+    }
+
+    RunResources resources() {
         SecureRandom random = new SecureRandom();
         long pid = ProcessHandle.current().pid();
         return new RunResources(
@@ -273,7 +264,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                 servers.redis().isPresent(),
                 configuration.events().outputTail(),
                 outputs,
-                SecretMask.of(configuration),
+                SecretMask.following(live),
                 servers.sessions(host.clock()),
                 magento.plans(servers.operations(), host.wallClock()));
     }
@@ -282,7 +273,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         List<Deployable> sources = new ArrayList<>();
         sources.add(new EventBusTriggerVerticle(parser, intake()));
         sources.addAll(redisTriggers);
-        sources.add(new ScheduleVerticle(configuration.indexers().values(), intake(), host.wallClock()));
+        sources.add(new ScheduleVerticle(live, intake(), host.wallClock()));
         magento.invalid(servers.operations(), intake(), host.wallClock()).ifPresent(sources::add);
         return sources;
     }
@@ -311,7 +302,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                         parser,
                         intake(),
                         vertx.getOrCreateContext(),
-                        (named, coloured) -> host.statusPage().read(configuration, doorServers, named, coloured)));
+                        (named, coloured) -> host.statusPage().read(live.current(), doorServers, named, coloured)));
     }
 
     HttpVerticle http(Secret token) {
@@ -356,7 +347,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     }
 
     private JsonObject settingsOf(String indexer) {
-        return SettingsJson.write(configuration, indexer, host.wallClock().instant())
+        return SettingsJson.write(live.current(), indexer, host.wallClock().instant())
                 .mergeIn(magento.backlog(indexer));
     }
 
@@ -373,7 +364,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     }
 
     private Future<Contention> contention(Instant since) {
-        return servers.contention(configuration.indexers().keySet())
+        return servers.contention(live.jobs().keySet())
                 .map(kept -> kept.read(since)
                         .recover(silent -> remembered(since, "Redis does not respond: " + silent.getMessage())))
                 .orElseGet(() -> remembered(since, "this node has no Redis"));
@@ -381,11 +372,7 @@ final class Node implements Readiness, StoreHealth.Listener {
 
     private Future<Contention> remembered(Instant since, String why) {
         return ContentionReading.remembered(
-                configuration.indexers().keySet(),
-                recent,
-                since,
-                host.wallClock().instant(),
-                why);
+                live.jobs().keySet(), recent, since, host.wallClock().instant(), why);
     }
 
     /** Finds out when indexers have succeeded last, for the metrics; what is not to be found is not shown. */

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.http.HttpVerticle;
 import io.vertx.core.Deployable;
@@ -22,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 public final class NodeVerticle extends VerticleBase {
     private static final int MOST_INDEXER_THREADS = 8;
 
-    private final Configuration configuration;
+    private final LiveConfiguration configuration;
     private final HostResources host;
     private final Secret httpToken;
     private final Deque<String> sources = new ArrayDeque<>();
-    private final Deque<String> indexers = new ArrayDeque<>();
     private final Deque<String> fronts = new ArrayDeque<>();
     private @Nullable Node parts;
+    private volatile @Nullable JobRegistry registry;
     private volatile int httpPort;
 
     /**
@@ -37,9 +38,19 @@ public final class NodeVerticle extends VerticleBase {
      * @param httpToken what changes over HTTP need
      */
     public NodeVerticle(Configuration configuration, HostResources host, Secret httpToken) {
-        this.configuration = configuration;
+        this.configuration = new LiveConfiguration(configuration);
         this.host = host;
         this.httpToken = httpToken;
+    }
+
+    /** The active configuration, which a {@link Reloader} replaces. */
+    public LiveConfiguration configuration() {
+        return configuration;
+    }
+
+    Future<?> apply(Configuration next) {
+        JobRegistry jobs = registry;
+        return jobs == null ? Future.failedFuture("the node has not started") : jobs.apply(next);
     }
 
     /** The port of the HTTP interface, once started. From any thread. */
@@ -53,7 +64,10 @@ public final class NodeVerticle extends VerticleBase {
         Node made = new Node(vertx, configuration, host);
         parts = made;
         HttpVerticle http = made.http(httpToken);
-        return deployAll(made.indexers(), workers(), indexers)
+        made.start();
+        JobRegistry jobs = new JobRegistry(vertx, configuration, made.resources(), job -> deploy(job, workers()));
+        registry = jobs;
+        return jobs.start()
                 .compose(deployed -> deployAll(made.triggerSources(), new DeploymentOptions(), sources))
                 .compose(deployed -> deploy(http, new DeploymentOptions(), fronts))
                 .compose(deployed -> made.openDoor())
@@ -66,12 +80,10 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     private DeploymentOptions workers() {
-        int threads = Math.max(
-                1, Math.min(MOST_INDEXER_THREADS, configuration.indexers().size()));
         return new DeploymentOptions()
                 .setThreadingModel(ThreadingModel.WORKER)
                 .setWorkerPoolName("indexers")
-                .setWorkerPoolSize(threads);
+                .setWorkerPoolSize(MOST_INDEXER_THREADS);
     }
 
     private Future<?> deployAll(
@@ -82,27 +94,30 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     private Future<String> deploy(Deployable verticle, DeploymentOptions options, Deque<String> deployed) {
+        return deploy(verticle, options).onSuccess(deployed::push);
+    }
+
+    private Future<String> deploy(Deployable verticle, DeploymentOptions options) {
         // From a thread without a context they are no children of ours, which Vert.x would undeploy all at once before
         // our stop().
         CompletionStage<Future<String>> elsewhere =
                 CompletableFuture.supplyAsync(() -> vertx.deployVerticle(verticle, options));
         // Composed here and not there, where a failure would come wrapped and nobody would know it.
-        return Future.fromCompletionStage(elsewhere, context)
-                .compose(deploying -> deploying)
-                .onSuccess(deployed::push);
+        return Future.fromCompletionStage(elsewhere, context).compose(deploying -> deploying);
     }
 
     /** Completes once nothing of ours runs and every lock is released, or has run out. */
     @Override
     public Future<?> stop() {
         Node made = parts;
-        if (made == null) {
+        JobRegistry jobs = registry;
+        if (made == null || jobs == null) {
             return Future.succeededFuture();
         }
         made.drain();
         // Each whatever became of the one before: a source that will not go must not keep locks held.
         return undeployAll(sources)
-                .eventually(() -> undeployAll(indexers))
+                .eventually(jobs::stop)
                 .eventually(() -> undeployAll(fronts))
                 .eventually(made::closeDoor)
                 .eventually(made::close);

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.MysqlSettings;
 import io.github.indexercoordinator.config.Secret;
 import java.net.URI;
@@ -21,10 +22,21 @@ final class SecretMask implements UnaryOperator<String> {
     // Hiding a shorter one would shred ordinary words.
     private static final int SHORTEST = 4;
 
-    private final List<Secret> secrets;
+    private volatile List<Secret> secrets;
 
     private SecretMask(List<Secret> secrets) {
         this.secrets = secrets;
+    }
+
+    /** Adds the secrets of each reload. Earlier secrets stay masked because a running job may still print them. */
+    static SecretMask following(LiveConfiguration live) {
+        SecretMask mask = of(live.current());
+        live.onChange(next -> mask.add(of(next).secrets));
+        return mask;
+    }
+
+    private synchronized void add(List<Secret> more) {
+        secrets = Stream.concat(secrets.stream(), more.stream()).distinct().toList();
     }
 
     static SecretMask of(Configuration configuration) {

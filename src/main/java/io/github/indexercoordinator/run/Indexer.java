@@ -58,16 +58,21 @@ public final class Indexer {
     private static final int LOCK_SCATTER_MS = 200;
     private static final int LOOK_SCATTER_MS = 300;
 
-    private final IndexerSettings settings;
     private final RunResources resources;
     private final Timers timers;
     private final Executor context;
-    private final RunEvents events;
-    private final Contest contest;
     private final Memory memory = new Memory();
-    private final Race race;
     private final List<Waiting> waiting = new ArrayList<>();
     private final Promise<Void> drained = Promise.promise();
+
+    private IndexerSettings settings;
+    private RunEvents events;
+    private Contest contest;
+    private Race race;
+    /** Reloaded settings that take effect with the next race. */
+    private @Nullable IndexerSettings reloaded;
+    /** Set while the job is no longer in the configuration. */
+    private @Nullable Promise<Void> retirement;
 
     private @Nullable Run run;
     private boolean asking;
@@ -96,10 +101,15 @@ public final class Indexer {
 
     /** @param context runs what comes from other threads where everything of this indexer runs */
     public Indexer(IndexerSettings settings, RunResources resources, Timers timers, Executor context) {
-        this.settings = settings;
         this.resources = resources;
         this.timers = timers;
         this.context = context;
+        configure(settings);
+    }
+
+    /** A run in progress keeps the settings, contest and events that it started with. */
+    private void configure(IndexerSettings settings) {
+        this.settings = settings;
         events = new RunEvents(settings.lockNames(), settings.ttl(), resources.json(), resources.wallClock());
         contest = new Contest(
                 settings.lockNames(),
@@ -118,6 +128,27 @@ public final class Indexer {
                 timers,
                 resources.clock(),
                 resources.random());
+    }
+
+    /** Uses these settings for later runs and cancels a retirement. Waiting triggers and the memory are kept. */
+    public void reconfigure(IndexerSettings next) {
+        reloaded = next;
+        retirement = null;
+        lookBy(race.recovery(), LOOK_SCATTER_MS);
+    }
+
+    /** Stops polling for pending runs. Completes when all accepted triggers are decided and no run is in progress. */
+    public Future<Void> retire() {
+        Promise<Void> retired = Promise.promise();
+        retirement = retired;
+        retireIfIdle();
+        return retired.future();
+    }
+
+    private void retireIfIdle() {
+        if (retirement != null && !asking && run == null && waiting.isEmpty()) {
+            retirement.tryComplete();
+        }
     }
 
     private boolean queues() {
@@ -250,11 +281,24 @@ public final class Indexer {
             return;
         }
         asked = resources.clock().now();
-        if (draining || (run != null && waiting.isEmpty())) {
+        if (draining || ((run != null || retirement != null) && waiting.isEmpty())) {
             return; // the end of our own run looks by itself
         }
         asking = true;
-        race.run(this::asks, () -> run != null).onSuccess(this::raced);
+        applyReload()
+                .compose(applied -> race.run(this::asks, () -> run != null))
+                .onSuccess(this::raced);
+    }
+
+    /** Only the old race knows the token of the locks that it may have left, so it frees them first. */
+    private Future<Void> applyReload() {
+        IndexerSettings next = reloaded;
+        if (next == null) {
+            return Future.succeededFuture();
+        }
+        reloaded = null;
+        Future<Void> freed = loose ? race.giveUp() : Future.succeededFuture();
+        return freed.andThen(done -> configure(next));
     }
 
     private List<Ask> asks() {
@@ -278,6 +322,7 @@ public final class Indexer {
             again = false;
             ask();
         }
+        retireIfIdle();
     }
 
     private void begin(Outcome.Granted granted) {
@@ -399,6 +444,7 @@ public final class Indexer {
 
     private void over() {
         run = null;
+        retireIfIdle();
         if (draining) {
             drainIfIdle();
         } else if (!owing()) {

@@ -5,11 +5,14 @@ import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +25,11 @@ public final class IndexerVerticle extends VerticleBase {
 
     private final IndexerSettings settings;
     private final RunResources resources;
-    private final Duration stopWait;
+    private final Supplier<Duration> stopWait;
     private @Nullable Indexer indexer;
 
     /** @param stopWait how long a running command may go on when the node stops */
-    public IndexerVerticle(IndexerSettings settings, RunResources resources, Duration stopWait) {
+    public IndexerVerticle(IndexerSettings settings, RunResources resources, Supplier<Duration> stopWait) {
         this.settings = settings;
         this.resources = resources;
         this.stopWait = stopWait;
@@ -71,6 +74,23 @@ public final class IndexerVerticle extends VerticleBase {
         return Future.succeededFuture();
     }
 
+    /** Applies new settings to later runs. May be called from any thread once the verticle is deployed. */
+    public Future<Void> reconfigure(IndexerSettings next) {
+        Promise<Void> done = Promise.promise();
+        context.runOnContext(hop -> {
+            Objects.requireNonNull(indexer).reconfigure(next);
+            done.complete();
+        });
+        return done.future();
+    }
+
+    /** Completes when the verticle can be undeployed without interrupting a run. May be called from any thread. */
+    public Future<Void> retire() {
+        Promise<Void> done = Promise.promise();
+        context.runOnContext(hop -> Objects.requireNonNull(indexer).retire().onComplete(done));
+        return done.future();
+    }
+
     private static void triggered(Indexer indexer, Message<JsonObject> message) {
         indexer.trigger(Trigger.of(message.body()), decision -> {
             if (message.replyAddress() != null) {
@@ -88,7 +108,7 @@ public final class IndexerVerticle extends VerticleBase {
         }
         Future<Void> drained = started.drain();
         if (!drained.isComplete()) {
-            vertx.setTimer(Math.max(1, stopWait.toMillis()), waited -> started.interrupt());
+            vertx.setTimer(Math.max(1, stopWait.get().toMillis()), waited -> started.interrupt());
         }
         return drained;
     }

@@ -1,35 +1,42 @@
 package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.EditDistance;
+import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.PrintableText;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
-/** The indexers of the configuration: whatever is asked for is one of them or nothing. Immutable. */
+/** The indexers of the configuration: whatever is asked for is one of them or nothing. Thread-safe. */
 public final class KnownIndexers {
     /** A longer name is compared with none. */
     private static final int LONGEST = 64;
 
-    private final List<String> ids;
-    private final Set<String> known;
+    private final Supplier<Set<String>> ids;
 
-    /** Keeps the order. */
+    /** A fixed set, in the given order. */
     public KnownIndexers(Collection<String> ids) {
-        this.ids = List.copyOf(ids);
-        this.known = Set.copyOf(ids);
+        Set<String> fixed = new LinkedHashSet<>(ids);
+        this.ids = () -> fixed;
+    }
+
+    /** The current jobs of a node, which change with each reload. */
+    public KnownIndexers(LiveConfiguration live) {
+        ids = () -> live.jobs().keySet();
     }
 
     /** Their ids, in the order of the configuration. */
     public List<String> ids() {
-        return ids;
+        return List.copyOf(ids.get());
     }
 
     /** Whether a name from outside is one of them. */
     public boolean contains(String name) {
-        return known.contains(name);
+        return ids.get().contains(name);
     }
 
     /** The error for a name that is none of them, with the one that was probably meant. */
@@ -48,7 +55,7 @@ public final class KnownIndexers {
         if (name.length() > LONGEST) {
             return Optional.empty();
         }
-        return ids.stream()
+        return ids.get().stream()
                 .filter(candidate -> EditDistance.between(name, candidate) <= Math.max(1, candidate.length() / 3))
                 .min(Comparator.<String>comparingInt(candidate -> EditDistance.between(name, candidate))
                         .thenComparing(Comparator.naturalOrder()));

@@ -1,13 +1,14 @@
 package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.trigger.SlotWatch.Sight;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,26 +25,25 @@ public final class ScheduleVerticle extends VerticleBase {
     private static final String SOURCE = "schedule";
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
 
-    private final Collection<IndexerSettings> indexers;
+    private final LiveConfiguration live;
     private final TriggerIntake intake;
     private final InstantSource wallClock;
-    private final Map<String, SlotWatch> watches = new LinkedHashMap<>();
+    private Map<ScheduledJob, SlotWatch> watches = Map.of();
+    private Instant lastPoll = Instant.EPOCH;
+
+    private record ScheduledJob(String id, Schedule schedule) {}
 
     /** A source of triggers for those of the indexers that have a schedule. */
-    public ScheduleVerticle(Collection<IndexerSettings> indexers, TriggerIntake intake, InstantSource wallClock) {
-        this.indexers = List.copyOf(indexers);
+    public ScheduleVerticle(LiveConfiguration live, TriggerIntake intake, InstantSource wallClock) {
+        this.live = live;
         this.intake = intake;
         this.wallClock = wallClock;
     }
 
     @Override
     public Future<?> start() {
-        Instant now = wallClock.instant();
-        indexers.forEach(indexer ->
-                indexer.schedule().ifPresent(schedule -> watches.put(indexer.id(), new SlotWatch(schedule, now))));
-        if (!watches.isEmpty()) {
-            awaitNextSecond();
-        }
+        lastPoll = wallClock.instant();
+        awaitNextSecond();
         return Future.succeededFuture();
     }
 
@@ -54,8 +54,23 @@ public final class ScheduleVerticle extends VerticleBase {
 
     private void look() {
         Instant now = wallClock.instant();
-        watches.forEach((indexer, watch) -> watch.look(now).ifPresent(sight -> act(indexer, sight)));
+        updateWatches();
+        lastPoll = now;
+        watches.forEach((job, watch) -> watch.look(now).ifPresent(sight -> act(job.id(), sight)));
         awaitNextSecond();
+    }
+
+    /** A new or changed schedule is watched from the previous poll, so no slot falls between two configurations. */
+    private void updateWatches() {
+        Map<ScheduledJob, SlotWatch> current = new LinkedHashMap<>();
+        for (IndexerSettings settings : live.jobs().values()) {
+            settings.schedule().ifPresent(schedule -> {
+                ScheduledJob job = new ScheduledJob(settings.id(), schedule);
+                SlotWatch watch = watches.get(job);
+                current.put(job, watch == null ? new SlotWatch(schedule, lastPoll) : watch);
+            });
+        }
+        watches = current;
     }
 
     private void act(String indexer, Sight sight) {

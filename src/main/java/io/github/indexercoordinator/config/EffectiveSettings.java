@@ -1,0 +1,68 @@
+package io.github.indexercoordinator.config;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The value of every key after defaults, variables and Magento's settings were applied. Immutable. */
+public final class EffectiveSettings {
+    /** For a configuration that was built in code. */
+    static final EffectiveSettings NONE = new EffectiveSettings("", Map.of());
+
+    private static final int HASH_DIGITS = 8;
+
+    private final String source;
+    private final Map<String, Setting> byPath;
+
+    /**
+     * One key's value.
+     *
+     * @param text the value as its type prints it, without passwords
+     * @param hashed whether it is part of the configuration hash
+     */
+    record Setting(Object value, String text, boolean hashed) {}
+
+    EffectiveSettings(String source, Map<String, Setting> byPath) {
+        this.source = source;
+        this.byPath = Collections.unmodifiableMap(new TreeMap<>(byPath));
+    }
+
+    /** The text of the file when it was loaded. */
+    String source() {
+        return source;
+    }
+
+    Map<String, Setting> byPath() {
+        return byPath;
+    }
+
+    /** The values that must be the same on every node, by path. Commands may contain secrets. */
+    public Map<String, String> shared() {
+        Map<String, String> shared = new TreeMap<>();
+        byPath.forEach((path, setting) -> {
+            if (setting.hashed()) {
+                shared.put(path, setting.text());
+            }
+        });
+        return shared;
+    }
+
+    /** A digest of the shared values, short enough for a connection name. */
+    String hash() {
+        StringBuilder text = new StringBuilder();
+        shared().forEach((path, value) ->
+                text.append(path).append('=').append(value).append('\n'));
+        return Digest.hex("SHA-256", text.toString()).substring(0, HASH_DIGITS);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof EffectiveSettings settings && byPath.equals(settings.byPath);
+    }
+
+    @Override
+    public int hashCode() {
+        return byPath.hashCode();
+    }
+}

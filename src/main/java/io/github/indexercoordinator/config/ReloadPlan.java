@@ -1,0 +1,98 @@
+package io.github.indexercoordinator.config;
+
+import io.github.indexercoordinator.config.Configuration.LockSettings;
+import io.github.indexercoordinator.config.Configuration.LogSettings;
+import io.github.indexercoordinator.config.EffectiveSettings.Setting;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The part of a changed configuration that a running node can adopt.
+ *
+ * @param configuration the loaded configuration, with the active value of every key that needs a restart
+ * @param restartRequired the changed keys that need a restart
+ */
+public record ReloadPlan(Configuration configuration, List<String> restartRequired) {
+    private static final List<String> RELOADABLE_SECTIONS = List.of("indexers.", "defaults.", "notify.");
+    private static final List<Key<?>> RELOADABLE_KEYS = List.of(
+            Schema.MAX_RUNS,
+            Schema.LOCK_TTL,
+            Schema.LOCK_HEARTBEAT,
+            Schema.LOCK_MIN_INTERVAL,
+            Schema.LOCK_KILL_GRACE,
+            Schema.MAGENTO_DISCOVER,
+            Schema.MAGENTO_INDEX_CRON,
+            Schema.MAGENTO_WATCH,
+            Schema.STOP_WAIT,
+            Schema.LOG_LEVEL);
+
+    /**
+     * Compares the two configurations.
+     *
+     * @throws ConfigurationException if the new leases are too short for the store timeouts that stay active
+     */
+    public static ReloadPlan of(Configuration active, Configuration loaded) throws ConfigurationException {
+        Map<String, Setting> settings = new HashMap<>(loaded.settings().byPath());
+        List<String> restartRequired = new ArrayList<>();
+        active.settings().byPath().forEach((path, setting) -> {
+            if (!isReloadable(path) && !setting.equals(settings.put(path, setting))) {
+                restartRequired.add(path);
+            }
+        });
+        boolean tokenChanged = !active.http().token().equals(loaded.http().token());
+        if (tokenChanged && restartRequired.stream().noneMatch(path -> path.startsWith(Schema.HTTP_TOKEN.path()))) {
+            restartRequired.add(Schema.HTTP_TOKEN_FILE.path());
+        }
+        if (restartRequired.contains(Schema.MAGENTO_ROOT.path())) {
+            // The loaded jobs may belong to a different shop than the database this node is connected to.
+            return new ReloadPlan(active, restartRequired);
+        }
+        checkLeases(loaded, SlowestStore.of(active.redis(), active.mysql()));
+        return new ReloadPlan(
+                merge(active, loaded, new EffectiveSettings(loaded.settings().source(), settings)), restartRequired);
+    }
+
+    private static boolean isReloadable(String path) {
+        return RELOADABLE_SECTIONS.stream().anyMatch(path::startsWith)
+                || RELOADABLE_KEYS.stream().map(Key::path).anyMatch(path::equals);
+    }
+
+    private static void checkLeases(Configuration loaded, SlowestStore store) throws ConfigurationException {
+        LockSettings lock = loaded.lock();
+        boolean fit = store.fits(lock.ttl(), lock.heartbeat(), lock.killGrace())
+                && loaded.indexers().values().stream()
+                        .allMatch(job -> store.fits(job.ttl(), job.heartbeat(), job.killGrace()));
+        if (!fit) {
+            throw new ConfigurationException(
+                    List.of(loaded.file() + ": a new ttl is too short for the active " + store.key() + " of "
+                            + Durations.show(store.commandTimeout()) + "; restart the node to apply both"));
+        }
+    }
+
+    private static Configuration merge(Configuration active, Configuration loaded, EffectiveSettings settings) {
+        LockSettings lock = loaded.lock();
+        return new Configuration(
+                active.file(),
+                active.node(),
+                active.namespace(),
+                active.redis(),
+                active.mysql(),
+                loaded.magento(),
+                new LockSettings(
+                        active.lock().keyPrefix(), lock.ttl(), lock.heartbeat(), lock.minInterval(), lock.killGrace()),
+                active.triggers(),
+                active.events(),
+                active.history(),
+                loaded.stop(),
+                active.http(),
+                active.door(),
+                new LogSettings(active.log().format(), loaded.log().level()),
+                loaded.indexers(),
+                settings.hash(),
+                loaded.warnings(),
+                loaded.maxRuns(),
+                settings);
+    }
+}

@@ -1,0 +1,130 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.run.IndexerVerticle;
+import io.github.indexercoordinator.run.RunResources;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the set of jobs on a node: one verticle per job, and the {@link LiveConfiguration} that all other components
+ * read. A new configuration is applied as a difference, so runs in progress and accepted triggers are unaffected.
+ * Thread-safe: changes are applied one at a time.
+ */
+final class JobRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(JobRegistry.class);
+
+    private final Vertx vertx;
+    private final LiveConfiguration live;
+    private final RunResources resources;
+    private final Function<Deployable, Future<String>> deployer;
+    /** Includes removed jobs until their last run ends. */
+    private final Map<String, DeployedJob> jobs = new ConcurrentHashMap<>();
+
+    private final Map<String, Future<Void>> retirements = new ConcurrentHashMap<>();
+    private Future<?> lastChange = Future.succeededFuture();
+    private volatile boolean stopped;
+
+    private record DeployedJob(IndexerVerticle verticle, String deployment) {}
+
+    JobRegistry(
+            Vertx vertx,
+            LiveConfiguration live,
+            RunResources resources,
+            Function<Deployable, Future<String>> deployer) {
+        this.vertx = vertx;
+        this.live = live;
+        this.resources = resources;
+        this.deployer = deployer;
+    }
+
+    Future<?> start() {
+        return enqueue(() -> prepareAll(live.current()));
+    }
+
+    /** Activates a configuration. Completes without waiting for the runs of changed or removed jobs. */
+    Future<?> apply(Configuration next) {
+        return enqueue(() -> {
+            if (stopped) {
+                return Future.failedFuture("the node is stopping");
+            }
+            // A job must be able to take triggers before any trigger source knows its name.
+            return prepareAll(next).andThen(prepared -> {
+                if (prepared.succeeded()) {
+                    live.replace(next);
+                }
+                jobs.forEach(this::retireIfRemoved);
+            });
+        });
+    }
+
+    /** Completes when all runs have ended and released their locks. */
+    Future<?> stop() {
+        stopped = true;
+        return enqueue(() -> Future.join(jobs.values().stream()
+                .map(DeployedJob::deployment)
+                .map(vertx::undeploy)
+                .toList()));
+    }
+
+    private Future<?> prepareAll(Configuration next) {
+        return Future.join(next.indexers().values().stream().map(this::prepare).toList());
+    }
+
+    private Future<?> prepare(IndexerSettings settings) {
+        String id = settings.id();
+        DeployedJob job = jobs.get(id);
+        if (job == null) {
+            IndexerVerticle verticle = new IndexerVerticle(
+                    settings, resources, () -> live.current().stop().waitFor());
+            return deployer.apply(verticle).map(deployment -> {
+                jobs.put(id, new DeployedJob(verticle, deployment));
+                return deployment;
+            });
+        }
+        retirements.remove(id);
+        return settings.equals(live.jobs().get(id))
+                ? Future.succeededFuture()
+                : job.verticle().reconfigure(settings);
+    }
+
+    private void retireIfRemoved(String id, DeployedJob job) {
+        if (live.jobs().containsKey(id) || retirements.containsKey(id)) {
+            return;
+        }
+        Future<Void> retirement = job.verticle().retire();
+        retirements.put(id, retirement);
+        retirement
+                .compose(idle -> enqueue(() -> undeploy(id, job, retirement)))
+                .onFailure(cause -> LOG.warn("could not stop the removed job {}", id, cause));
+    }
+
+    private Future<?> undeploy(String id, DeployedJob job, Future<Void> retirement) {
+        // A later reload may have added the job again.
+        if (stopped || !retirements.remove(id, retirement)) {
+            return Future.succeededFuture();
+        }
+        jobs.remove(id);
+        return vertx.undeploy(job.deployment());
+    }
+
+    private Future<?> enqueue(Supplier<Future<?>> change) {
+        Promise<Void> done = Promise.promise();
+        Future<?> previous;
+        synchronized (this) {
+            previous = lastChange;
+            lastChange = done.future();
+        }
+        return previous.transform(ended -> change.get()).onComplete(ended -> done.complete());
+    }
+}

@@ -1,0 +1,103 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.ReloadPlan;
+import io.github.indexercoordinator.config.ReloadStatus;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the configuration again and applies it to a running node. Blocks; use it from one thread outside Vert.x. */
+public final class Reloader {
+    private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
+
+    private final NodeVerticle node;
+    private final LiveConfiguration live;
+    private final InstantSource clock;
+
+    public Reloader(NodeVerticle node, InstantSource clock) {
+        this.node = node;
+        this.live = node.configuration();
+        this.clock = clock;
+    }
+
+    /** Applies the file. If it is invalid, the active configuration stays and the errors are reported. */
+    public void reload(ConfigurationSource source) {
+        try {
+            ReloadPlan plan =
+                    ReloadPlan.of(live.current(), source.load(live.current().file()));
+            plan.configuration().warnings().forEach(LOG::warn);
+            apply(plan.configuration(), "configuration reloaded");
+            report(List.of(), plan.restartRequired());
+            if (!plan.restartRequired().isEmpty()) {
+                LOG.atWarn()
+                        .addKeyValue("settings", String.join(",", plan.restartRequired()))
+                        .log("restart the node to apply these settings");
+            }
+        } catch (ConfigurationException invalid) {
+            reject(invalid.faults());
+        } catch (RuntimeException unexpected) {
+            LOG.error("internal error during the reload", unexpected);
+            reject(List.of("internal error; see the node's log"));
+        }
+    }
+
+    /** Applies changes to Magento's indexers, if {@code magento.discover} is set. */
+    public void rediscover(ConfigurationLoader loader) {
+        Configuration active = live.current();
+        if (active.magento().filter(MagentoSettings::discover).isEmpty()) {
+            return;
+        }
+        try {
+            Configuration next =
+                    ReloadPlan.of(active, loader.rediscover(active)).configuration();
+            if (!next.indexers().equals(active.indexers()) || !next.magento().equals(active.magento())) {
+                apply(next, "Magento's indexers changed");
+            }
+        } catch (ConfigurationException unavailable) {
+            // Expected during a deployment; the next poll tries again.
+            LOG.info("indexer discovery failed; keeping the current jobs: {}", unavailable.getMessage());
+        } catch (RuntimeException unexpected) {
+            LOG.error("internal error during indexer discovery", unexpected);
+        }
+    }
+
+    private void apply(Configuration next, String message) {
+        Map<String, IndexerSettings> before = live.jobs();
+        Map<String, IndexerSettings> after = next.indexers();
+        node.apply(next).await();
+        LOG.atInfo()
+                .addKeyValue("config", next.hash())
+                .addKeyValue("new", ids(after, job -> !before.containsKey(job.id())))
+                .addKeyValue("changed", ids(after, job -> !job.equals(before.getOrDefault(job.id(), job))))
+                .addKeyValue("gone", ids(before, job -> !after.containsKey(job.id())))
+                .log(message);
+    }
+
+    private static List<String> ids(Map<String, IndexerSettings> jobs, Predicate<IndexerSettings> filter) {
+        return jobs.values().stream().filter(filter).map(IndexerSettings::id).toList();
+    }
+
+    private void reject(List<String> errors) {
+        errors.forEach(error -> LOG.error("reload failed; keeping the current configuration: {}", error));
+        report(errors, live.reloadStatus().restartRequired());
+    }
+
+    private void report(List<String> errors, List<String> restartRequired) {
+        ReloadStatus last = live.reloadStatus();
+        if (errors.isEmpty() && restartRequired.isEmpty()) {
+            live.report(ReloadStatus.APPLIED);
+        } else if (!errors.equals(last.errors()) || !restartRequired.equals(last.restartRequired())) {
+            live.report(new ReloadStatus(clock.instant(), errors, restartRequired));
+        }
+    }
+}
