@@ -89,7 +89,8 @@ final class CommandScriptIT {
         Process script = new ProcessBuilder(
                         "bash",
                         "-c",
-                        "home=$1; eval \"$(sed -n '/^ours()/,/^cache=/p' scripts/indexer-coordinator)\"; printf %s \"$cache\"",
+                        "XDG_CACHE_HOME=$1; eval \"$(sed '/^main /,$d' scripts/indexer-coordinator)\";"
+                                + " find_cache; printf %s \"$cache\"",
                         "bash",
                         home.toString())
                 .start();

@@ -1,0 +1,108 @@
+package io.github.indexercoordinator.door;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The launcher's socket client against a scripted node. There is no JVM, so a fallback to it exits with 78. */
+@Timeout(60)
+final class SocketClientIT {
+    private static final Path LAUNCHER = Path.of("scripts", "indexer-coordinator");
+
+    @TempDir
+    private Path directory;
+
+    private record Call(String request, int exitCode, String output) {}
+
+    @BeforeEach
+    void install() throws Exception {
+        assumeTrue(new ProcessBuilder("sh", "-c", "command -v perl").start().waitFor() == 0, "needs perl");
+        Files.createDirectories(installed("conf"));
+        Files.createFile(installed("indexer-coordinator.jar"));
+        Files.copy(LAUNCHER, installed("launcher"));
+    }
+
+    @Test
+    void compilesUnderStrict() throws Exception {
+        Process check = new ProcessBuilder("perl", "-x", "-c", "-w", "-Mstrict", LAUNCHER.toString()).start();
+        assertThat(check.errorReader().lines()).containsExactly(LAUNCHER + " syntax OK");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            trigger -q a   | no [{"event":"skipped","reason":"unavailable"}]       | 69 | lock store is unavailable
+            trigger -q a   | ok [{"event":"skipped","reason":"given-up"}]          | 69 | given up
+            trigger -q a   | no [{"event":"trigger-rejected","error":"too many"}]  | 69 | rejected it: too many
+            trigger -q a   | no [{"event":"skipped","reason":"draining"}]          | 78 | no java
+            trigger -q a   | error unknown job                                     | 78 | no java
+            exec -q a -- x | silent no lock store responds: redis has restarted    | 69 | redis has restarted
+            exec a -- x    | no a is held by web2                                  | 75 | held by web2
+            exec a -- x    | error unknown job                                     | 78 | no java
+            """)
+    void refusalsAreFinalAndOtherFailuresGoToTheJvm(String arguments, String reply, int exitCode, String message)
+            throws Exception {
+        Call call = call("door: { socket: %s }", arguments, reply);
+        assertThat(call.output()).contains(message).hasLineCount(1);
+        assertThat(call.exitCode()).isEqualTo(exitCode);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "door: { mode: \"600\", socket: '%s' }",
+                "door.socket: %s # comment",
+                "{\"door\": {\"socket\": \"%s\"}}",
+                "mysql:\n  socket: /none/a\ndoor:\r\n  # socket: /none/b\r\n\r\n  mode: '600'\r\n  socket: %s\r\n"
+            })
+    void findsTheSocketInAnyYamlStyle(String configuration) throws Exception {
+        assertThat(call(configuration, "trigger -q --slot=10m a b", "ok [{\"event\":\"lock-won\"}]"))
+                .isEqualTo(new Call("trigger 600 a b", 0, ""));
+    }
+
+    private Call call(String configuration, String arguments, String reply) throws Exception {
+        Files.writeString(installed("conf/coordinator.yaml"), configuration.formatted(installed("socket")));
+        try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            node.bind(UnixDomainSocketAddress.of(installed("socket")));
+            Process client = start(arguments);
+            try (SocketChannel connection = node.accept()) {
+                String request = new BufferedReader(Channels.newReader(connection, UTF_8)).readLine();
+                connection.write(UTF_8.encode(reply + "\n"));
+                String output = new String(client.getInputStream().readAllBytes(), UTF_8);
+                return new Call(request, client.waitFor(), output);
+            }
+        }
+    }
+
+    private Process start(String arguments) throws IOException {
+        List<String> command =
+                new ArrayList<>(List.of("bash", installed("launcher").toString()));
+        command.addAll(List.of(arguments.split(" ")));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", "/none");
+        builder.environment().put("LANG", "xx_XX.UTF-8");
+        return builder.start();
+    }
+
+    private Path installed(String name) {
+        return directory.resolve("with spaces").resolve(name);
+    }
+}
