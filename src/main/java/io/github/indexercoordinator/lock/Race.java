@@ -55,10 +55,8 @@ public final class Race {
     private final RandomGenerator random;
     /** Used until its run begins; then the next race gets a new one. */
     private String token;
-    /** The run of this token, if its beginning may have been told although it has not begun. */
-    private @Nullable LastRun told;
-    /** The run before that. */
-    private LastRun preceding = LastRun.NONE;
+    /** This token's grant, if a store may have published it although the run has not started. */
+    private @Nullable UnconfirmedGrant unconfirmed;
     /** Since when every store has forgotten what this node knows. */
     private @Nullable Duration forgottenSince;
 
@@ -127,8 +125,13 @@ public final class Race {
          *
          * @param again when to try again
          * @param forgotten whether they respond, and have forgotten
+         * @param queued the answer for the triggers, if they were stored and run after the wait
          */
-        record Unanswered(Duration again, boolean forgotten) implements Outcome {}
+        record Unanswered(Duration again, boolean forgotten, Optional<Answer> queued) implements Outcome {
+            public Unanswered(Duration again, boolean forgotten) {
+                this(again, forgotten, Optional.empty());
+            }
+        }
     }
 
     /**
@@ -194,7 +197,7 @@ public final class Race {
         LOG.atWarn()
                 .addKeyValue("indexer", contest.names().get(0))
                 .log(
-                        "a lock store refuses each write as if it had shown something else: do reads and writes go to different servers?");
+                        "a lock store rejects every write as a conflict; check that reads and writes reach the same server");
         return Future.succeededFuture(new Outcome.Unanswered(contest.heartbeat(), false));
     }
 
@@ -247,6 +250,7 @@ public final class Race {
         private final Map<LockStore, Copy> copies = new HashMap<>();
         private final Map<LockStore, Duration> ends = new HashMap<>();
         private final Set<LockStore> informed = new HashSet<>();
+        private final Set<LockStore> applied = new HashSet<>();
         private long now;
         private LastRun before = LastRun.NONE;
         /** What a store has shown instead of taking the write. */
@@ -300,9 +304,12 @@ public final class Race {
             if (!answer.granted()) {
                 forgottenSince = null;
             } else if (forgotten(joined.fence())) {
-                return Future.succeededFuture(new Outcome.Unanswered(recovery(), true));
+                return deferred(joined, recovery());
             } else if (!stores.enough(voters())) {
                 return unanswered();
+            } else if (unconfirmed != null
+                    && !unconfirmed.describes(answer.ledger().last())) {
+                return seen ? retract(joined, obstacles) : Future.succeededFuture(AGAIN);
             }
             copies.forEach((store, copy) -> {
                 if (!answer.granted() && has(copy.ledger(), answer)) {
@@ -311,6 +318,48 @@ public final class Race {
             });
             boolean news = answer.news() && !stores.enough(informed);
             return write(answer, news, obstacles, toWrite(answer, news, obstacles), 1);
+        }
+
+        /** A token names one run only, so the published run is closed and the race restarts with a new token. */
+        private Future<Outcome> retract(Ledger joined, Obstacles obstacles) {
+            Answer none = new Answer(Kind.WAITS, joined, false, List.of());
+            return write(none, false, obstacles, toWrite(none, false, obstacles), 1)
+                    .compose(outcome ->
+                            outcome == AGAIN || unconfirmed == null ? Future.succeededFuture(AGAIN) : unanswered());
+        }
+
+        /**
+         * Queues the triggers while no lock may be granted because stores lost data. Only the request is stored:
+         * restoring the last run as well would hide the loss and end the wait.
+         */
+        private Future<Outcome> deferred(Ledger joined, Duration wait) {
+            if (asks.isEmpty()) {
+                return Future.succeededFuture(new Outcome.Unanswered(wait, true));
+            }
+            Answer answer = rule.decide(joined, asks, new Sight(false, /* groupTaken= */ true, now, asked), token);
+            List<Future<View>> writes = stores.toWrite().stream()
+                    .filter(copies::containsKey)
+                    .map(store -> storeRequest(store, answer.ledger()))
+                    .toList();
+            return Future.join(writes).transform(all -> {
+                if (stores.enough(applied)) {
+                    memory.learn(answer.ledger());
+                    return Future.succeededFuture(new Outcome.Unanswered(wait, true, Optional.of(answer)));
+                }
+                return all.succeeded() ? Future.succeededFuture(AGAIN) : unanswered();
+            });
+        }
+
+        private Future<View> storeRequest(LockStore store, Ledger decided) {
+            Copy copy = copies.getOrDefault(store, Copy.NONE);
+            Ledger next = copy.ledger().knowing(decided.ids()).wanting(decided.wanted(), decided.next());
+            return store.write(Write.free(contest.names(), copy, next, token, Optional.empty()))
+                    .map(view -> {
+                        if (view.applied()) {
+                            applied.add(store);
+                        }
+                        return view;
+                    });
         }
 
         private Future<Outcome> unanswered() {
@@ -368,7 +417,7 @@ public final class Race {
                 boolean lacks = copy != null && news && !copy.ledger().equals(answer.ledger());
                 boolean repair =
                         copy != null && copy.corrupt() && !answer.ledger().equals(Ledger.NONE);
-                boolean mended = told != null && store.announces();
+                boolean mended = unconfirmed != null;
                 if (copy != null
                         && (answer.granted() || obstacles.ours().contains(store) || lacks || repair || mended)) {
                     order.add(store);
@@ -410,11 +459,15 @@ public final class Race {
                     return Future.succeededFuture(false);
                 }
                 if (answer.granted() && write.event().isPresent()) {
-                    told = answer.ledger().last();
-                    preceding = before.token().equals(token) ? preceding : before;
+                    if (unconfirmed == null) {
+                        unconfirmed =
+                                new UnconfirmedGrant(contest, answer.ledger().last(), before, timers);
+                    }
+                    unconfirmed.sentTo(store, write);
                 }
                 if (written.succeeded()) {
                     informed.add(store);
+                    applied.add(store);
                     copies.put(store, copies.getOrDefault(store, Copy.NONE).after(write, answer.ledger()));
                     if (stores.votes(store, contest.ttl())) {
                         ends.put(store, sent.plus(contest.lease()));
@@ -433,17 +486,9 @@ public final class Race {
         private Write write(Answer answer, LockStore store, List<LockStore> left) {
             Copy copy = copies.getOrDefault(store, Copy.NONE);
             if (!answer.granted()) {
-                if (told == null || !store.announces()) {
-                    return Write.free(contest.names(), copy, answer.ledger(), token, Optional.empty());
-                }
-                // The write whose answer was lost may still be on its way: now the ledger is another than it has seen.
-                Ledger mended = answer.ledger().ended(told.neverBegan(preceding, now / 1000), false);
-                return Write.free(
-                        contest.names(),
-                        copy,
-                        mended,
-                        token,
-                        Optional.of(contest.announcing().neverBegan(told)));
+                return unconfirmed == null
+                        ? Write.free(contest.names(), copy, answer.ledger(), token, Optional.empty())
+                        : unconfirmed.retraction(store, copy, answer.ledger(), now);
             }
             Set<LockStore> holding = new HashSet<>(ends.keySet());
             holding.addAll(left);
@@ -463,14 +508,15 @@ public final class Race {
             Grant grant = new Grant(
                     answer.ledger().last(), before, Map.copyOf(ends), Map.copyOf(copies), stores.toldIn(announced));
             token = tokens.get();
-            told = null;
+            unconfirmed = null;
             return Future.succeededFuture(new Outcome.Granted(grant, answer));
         }
 
         private Future<Outcome> refused(Answer answer, boolean news, Obstacles obstacles) {
-            if (!announced.isEmpty()) {
+            if (unconfirmed != null && !applied.isEmpty()) {
+                unconfirmed.retractExceptIn(applied);
                 // The locks of this token are free and its run is told to be over: the next run gets another.
-                told = null;
+                unconfirmed = null;
                 token = tokens.get();
             }
             if (news && !stores.enough(informed)) {

@@ -1,13 +1,13 @@
 package io.github.indexercoordinator.metrics;
 
-import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.EventReader;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -56,17 +56,10 @@ public final class LastSuccesses {
 
     /** Some node has told an event; only that a run succeeded matters. */
     public void heard(JsonObject event) {
-        if ("released".equals(event.getValue("event"))
-                && "succeeded".equals(event.getValue("outcome"))
-                && !RunInfo.byExec(String.valueOf(event.getValue("source")))
-                && event.getValue("indexer") instanceof String indexer
-                && event.getValue("at") instanceof String at) {
-            try {
-                succeeded(indexer, Instant.parse(at));
-            } catch (DateTimeParseException strange) {
-                // Anybody may publish there.
-            }
-        }
+        EventReader.read(event, Released.class)
+                .filter(end -> end.succeeded() && end.run().kind().countsAsResult())
+                .filter(end -> end.at().isAfter(Instant.EPOCH))
+                .ifPresent(end -> succeeded(end.indexerId(), end.at()));
     }
 
     /** Those of which no success is known. */

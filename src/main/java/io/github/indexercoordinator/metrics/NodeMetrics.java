@@ -7,6 +7,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventPublisher;
+import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.micrometer.core.instrument.Counter;
@@ -134,7 +135,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     public Consumer<JsonObject> came(Trigger trigger) {
         Timer.Sample begun = Timer.start(registry);
         return decision -> {
-            if ("lock-won".equals(decision.getValue("event"))) {
+            if (EventReader.read(decision, LockWon.class).isPresent()) {
                 begun.stop(Timer.builder("indexer.trigger.to.won")
                         .description("From a trigger to the lock it won")
                         .tag(INDEXER, trigger.indexer())

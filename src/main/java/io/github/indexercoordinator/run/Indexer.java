@@ -3,8 +3,12 @@ package io.github.indexercoordinator.run;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.QueueReason;
-import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.lock.Ask;
@@ -194,17 +198,21 @@ public final class Indexer {
      * @param event as it is published
      */
     public void heard(JsonObject event) {
-        try {
-            boolean own = settings.id().equals(event.getString("indexer"));
-            if ("lock-won".equals(event.getString("event"))) {
-                begun(own);
-            } else if ("released".equals(event.getString("event"))) {
-                boolean completed =
-                        RunOutcome.ofLabel(event.getString("outcome")).completed();
-                ended(own, completed, event.getLong("fence"), event.getLong("heldMs"));
-            }
-        } catch (ClassCastException | IllegalArgumentException | NullPointerException strange) {
-            LOG.debug("an event of another program is passed over");
+        EventReader.read(event).map(PublishedEvent::event).ifPresent(this::onEvent);
+    }
+
+    private void onEvent(CoordinatorEvent event) {
+        boolean own = event.indexer().filter(settings.id()::equals).isPresent();
+        if (event instanceof LockWon) {
+            begun(own);
+        } else if (event instanceof Released released) {
+            // An exec or socket lock completes nothing, so a run that was pending before it is still pending.
+            boolean ownJob = own && released.run().kind() == RunKind.JOB;
+            ended(
+                    ownJob,
+                    !released.awaitsRepeat(),
+                    released.run().fence(),
+                    released.held().toMillis());
         }
     }
 
@@ -314,6 +322,7 @@ public final class Indexer {
         } else if (outcome instanceof Outcome.Refused refused) {
             refused(refused);
         } else if (outcome instanceof Outcome.Unanswered unanswered) {
+            unanswered.queued().ifPresent(this::queuedForRecovery);
             unanswered(unanswered.again());
         }
         if (draining) {
@@ -415,6 +424,19 @@ public final class Indexer {
             Optional<String> id = Optional.of(last.info().trigger()).filter(text -> !text.isEmpty());
             Trigger trigger = new Trigger(settings.id(), id, last.info().source());
             skip(trigger, SkipReason.GIVEN_UP, Optional.empty(), decision -> {});
+        }
+    }
+
+    private void queuedForRecovery(Answer answer) {
+        List<Waiting> answered = taken(answer.asks().size());
+        for (int i = 0; i < answered.size(); i++) {
+            Trigger trigger = answered.get(i).trigger();
+            Kind kind = answer.asks().get(i);
+            CoordinatorEvent decision = kind == Kind.WAITS
+                    ? events.queued(
+                            trigger, QueueReason.RECOVERY, answer.ledger().wanted(), Optional.empty())
+                    : events.skipped(trigger, reason(kind), Optional.empty());
+            tell(decision, answered.get(i).reply());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -302,5 +303,48 @@ final class RaceTest {
         time.freeze(TTL);
         time.advance(Duration.ofMillis(1));
         assertEquals(List.of(Lease.Loss.EXPIRED), web1.losses);
+    }
+
+    @Test
+    void newTriggerAfterALostReplyStartsItsRunUnderANewToken() {
+        mysql.silent = true;
+        redis.announces = true;
+        redis.answersLost = true;
+        assertInstanceOf(Outcome.Unanswered.class, web1.ask().result());
+        String published = redis.owner("price");
+        redis.answersLost = false;
+        time.advance(Duration.ofSeconds(1));
+        assertThat(web1.granted().run().token()).isNotEqualTo(published).isEqualTo(redis.owner("price"));
+        assertThat(redis.told).containsExactly("lock-won", "released", "lock-won");
+    }
+
+    @Test
+    void retractionReachesAStoreThatWasUnreachable() {
+        Node node = new Node("web3", 2, "price");
+        redis.announces = true;
+        mysql.announces = true;
+        redis.answersLost = true;
+        assertInstanceOf(Outcome.Unanswered.class, node.ask().result());
+        assertThat(node.race.giveUp().succeeded()).isTrue();
+        redis.told.clear();
+        redis.answersLost = false;
+        time.advance(TTL);
+        assertThat(redis.told).containsExactly("released");
+    }
+
+    @Test
+    void triggerIsStoredDuringTheWaitAfterDataLoss() {
+        web1.granted();
+        redis.forget();
+        mysql.forget();
+        assertThat(assertInstanceOf(Outcome.Unanswered.class, web1.ask().result())
+                        .queued())
+                .isPresent();
+        assertThat(Copy.of(redis.ledger("price")).ledger().owed()).isTrue();
+        assertInstanceOf(
+                Outcome.Unanswered.class, web1.race.run(List::of, () -> false).result());
+        time.advance(web1.race.recovery());
+        assertInstanceOf(
+                Outcome.Granted.class, web1.race.run(List::of, () -> false).result());
     }
 }

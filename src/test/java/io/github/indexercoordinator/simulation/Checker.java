@@ -5,9 +5,11 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import io.github.indexercoordinator.lock.LockStore.Lock;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +26,7 @@ final class Checker {
     private final Findings findings;
     private final List<Command> commands = new ArrayList<>();
     private final List<Asked> triggers = new ArrayList<>();
-    private final Map<String, Long> lastFence = new HashMap<>();
+    private final Map<String, Command> largestFence = new HashMap<>();
     private final Map<String, Long> orphans = new HashMap<>();
     private int faults;
 
@@ -61,6 +63,7 @@ final class Checker {
     void started(Command next) {
         world.tell("START %s of %s, fence %d", next.token, next.indexer, next.fence);
         findings.count(next.exec ? "exec runs" : "runs");
+        servers.forEach(server -> tenures.granted(next, server));
         // All indexers are in one group.
         commands.stream().filter(Command::works).forEach(other -> overlap(other, next));
         if (!next.exec) {
@@ -72,17 +75,30 @@ final class Checker {
         commands.add(next);
     }
 
+    /** A restarted node has taken over the lease of a command that kept running. */
+    void resumed(Command command, long fence) {
+        world.tell("RESUME %s", command.token);
+        findings.count("resumed runs");
+        if (fence != command.fence) {
+            findings.note("FAULT resumed with a different fence");
+        }
+    }
+
+    private int quorum() {
+        return fleet.redlock() ? servers.size() / 2 + 1 : 1;
+    }
+
     private void overlap(Command first, Command second) {
         boolean strict = fleet.required() || fleet.redlock();
         // Whoever works without a lease anywhere has no excuse.
         boolean common = strict || servers.stream().noneMatch(server -> tenures.holds(first, server));
         boolean forgot = false;
-        boolean jumped = false;
+        int jumped = 0;
         for (Server server : servers) {
             if (tenures.holds(first, server) && tenures.holds(second, server)) {
                 common = true;
                 forgot |= !strict && tenures.since(first, server, server.forgotAt);
-                jumped |= tenures.since(first, server, server.jumpedAt);
+                jumped += tenures.since(first, server, server.jumpedAt) ? 1 : 0;
             } else if ((tenures.holds(first, server) && !tenures.missed(second, server))
                     || (tenures.holds(second, server)
                             && !tenures.missed(first, server)
@@ -91,7 +107,7 @@ final class Checker {
             }
         }
         world.tell("OVERLAP of %s with %s", second.token, first.token);
-        if (jumped) {
+        if (jumped >= quorum()) {
             findings.note("overlap, for a clock was set");
         } else if (!common) {
             findings.note("overlap in different stores");
@@ -101,14 +117,17 @@ final class Checker {
     }
 
     private void fence(Command next) {
-        boolean known =
-                servers.stream().anyMatch(server -> (server.forgotAt >= 0 && !fleet.redlock()) || server.jumpedAt >= 0)
-                        || (servers.size() > 1 && !fleet.required() && !fleet.redlock());
-        if (next.fence <= lastFence.getOrDefault(next.indexer, 0L)) {
-            findings.note(
-                    known ? "fence not larger: a store forgot, or another one gave it" : "FAULT fence not larger");
+        Command previous = largestFence.get(next.indexer);
+        if (previous == null || next.fence > previous.fence) {
+            largestFence.put(next.indexer, next);
+            return;
         }
-        lastFence.merge(next.indexer, next.fence, Math::max);
+        boolean witnessed =
+                servers.stream().anyMatch(server -> tenures.remembers(previous, server) && tenures.holds(next, server));
+        findings.note(
+                witnessed || fleet.required() || fleet.redlock()
+                        ? "FAULT fence not larger"
+                        : "fence not larger: a store forgot, or another one gave it");
     }
 
     /** Whether a completed run has come of a trigger. */
@@ -120,23 +139,33 @@ final class Checker {
 
     // ---- twice a second
 
-    /** A lock whose run is over, or has never begun, is gone within a ttl. */
+    /** A lock whose run is over, or never started, must be gone within a TTL. */
     void sample() {
+        Set<String> present = new HashSet<>();
         for (Server server : servers) {
             for (Lock lock : Schedule.locks(server)) {
-                boolean away = server.frozenUntil > world.now() || server.downUntil > world.now();
                 String key = server.name + lock.owner();
-                if (!lock.owner().startsWith("n") || works(lock) || away) {
-                    orphans.put(key, world.now());
-                } else if (world.now() - orphans.computeIfAbsent(key, first -> world.now())
-                        > Fleet.TTL * 101 / 100 + 2100 * MS) {
-                    world.tell("OUTLIVED its run by more than a ttl: %s in %s", lock.owner(), server.name);
-                    findings.note("lock for more than a ttl after its run");
-                    orphans.put(key, Long.MAX_VALUE / 2);
+                if (isOrphan(lock, server) && present.add(key)) {
+                    checkOrphan(key, lock.owner());
                 }
             }
         }
+        orphans.keySet().retainAll(present);
         world.after(500 * MS, this::sample);
+    }
+
+    private boolean isOrphan(Lock lock, Server server) {
+        return lock.owner().startsWith("n") && !works(lock) && !tenures.clockSetUnder(lock.owner(), server);
+    }
+
+    /** A write that is retried or arrives late sets the lock again, so the TTL counts from the last such write. */
+    private void checkOrphan(String key, String token) {
+        long since = Math.max(orphans.computeIfAbsent(key, first -> world.now()), tenures.disturbedAt(token));
+        if (world.now() - since > Fleet.TTL * 101 / 100 + 2100 * MS) {
+            world.tell("OUTLIVED its run by more than a ttl: %s", key);
+            findings.note("FAULT lock for more than a ttl after its run");
+            orphans.put(key, Long.MAX_VALUE / 2);
+        }
     }
 
     private boolean works(Lock lock) {
@@ -176,11 +205,18 @@ final class Checker {
             findings.note("trigger within the difference of two clocks of a run's begin");
         } else if (contentWithTheLast(asked)) {
             findings.note("skip: content with a run that was over, not yet released");
-        } else if (servers.stream().anyMatch(server -> server.forgotAt >= 0)) {
+        } else if (forgottenSince(asked.at)) {
             findings.note("trigger lost, for a store forgot");
         } else {
-            findings.note(fleet.jumps() ? "trigger lost, for a clock was set" : "FAULT trigger lost");
+            boolean clockSet = servers.stream().anyMatch(server -> server.jumpedAt >= 0);
+            findings.note(clockSet ? "trigger lost, for a clock was set" : "FAULT trigger lost");
         }
+    }
+
+    /** Whether enough stores lost data after this moment to erase a write. A required MySQL never does. */
+    private boolean forgottenSince(long moment) {
+        return !fleet.required()
+                && servers.stream().filter(server -> server.forgotAt >= moment).count() >= quorum();
     }
 
     private boolean contentWithTheLast(Asked asked) {
@@ -193,6 +229,7 @@ final class Checker {
 
     /** Every run has one beginning and, unless its node has died, one end. */
     private void events(Server redis) {
+        redis.contradicted.forEach(token -> findings.note("FAULT lock-won and released disagree"));
         redis.told.forEach((event, times) -> {
             String token = event.substring(event.indexOf(' ') + 1);
             boolean ended = redis.told.containsKey("released " + token);
@@ -202,27 +239,17 @@ final class Checker {
             // A command that is over does not wait for Redis to come back.
             boolean exec = commands.stream().anyMatch(run -> run.exec && run.token.equals(token));
             if (event.startsWith("lock-won") && !ended && !exec && lives(token)) {
+                world.tell("UNPAIRED %s in %s", event, redis.name);
                 findings.note(
                         redis.forgotAt >= 0
                                 ? "lock-won without released, for Redis forgot"
-                                : toldByFew(event)
-                                        ? "lock-won without released on a minority, where no run began"
-                                        : "FAULT lock-won without released");
+                                : "FAULT lock-won without released");
             }
         });
         commands.stream()
                 .filter(run -> !run.exec && lives(run.token))
                 .filter(run -> !redis.told.containsKey("lock-won " + run.token))
                 .forEach(run -> findings.note("FAULT lock-won never told"));
-    }
-
-    /** A node that was frozen out of a race may hear late that one server has let it win. */
-    private boolean toldByFew(String event) {
-        return 2
-                        * servers.stream()
-                                .filter(server -> server.told.containsKey(event))
-                                .count()
-                < servers.size();
     }
 
     /** Whether the node that made a token is still in the same life. */

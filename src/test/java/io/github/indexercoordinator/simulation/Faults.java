@@ -22,6 +22,8 @@ final class Faults {
         this.servers = servers;
         this.nodes = nodes;
         this.checker = checker;
+        // A trigger without an id that arrives a moment after the revocation counts as received before it.
+        servers.forEach(server -> server.onRevocation = job -> world.after(100 * MS, () -> checker.excuse(job)));
     }
 
     void strike() {
@@ -132,11 +134,8 @@ final class Faults {
         Announcement told = new Announcement(owner, indexer, "lock-revoked", "{}", false);
         operations
                 .revoke(new LockOperations.Revoke(List.of(indexer, "group.g"), owner, false, "test", told))
-                .onSuccess(done -> {
-                    world.tell("REVOKED %s: %s", owner, done.getClass().getSimpleName());
-                    // Within a moment after it, a trigger without an id counts as heard before it.
-                    world.after(100 * MS, () -> checker.excuse(indexer));
-                })
-                .onFailure(silent -> world.after(100 * MS, () -> checker.excuse(indexer)));
+                .onSuccess(done ->
+                        world.tell("REVOKED %s: %s", owner, done.getClass().getSimpleName()))
+                .onFailure(silent -> world.tell("revocation of %s not confirmed", owner));
     }
 }

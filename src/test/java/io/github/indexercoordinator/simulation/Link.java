@@ -64,6 +64,9 @@ final class Link implements LockStore {
                     View view = server.write(write);
                     if (view.applied() && write.holds()) {
                         tenures.set(write.token(), server);
+                        if (world.now() - sent > Fleet.TIMEOUT) {
+                            tenures.disturbed(write.token());
+                        }
                     } else if (view.applied()) {
                         tenures.freed(write.token(), server);
                     }

@@ -5,14 +5,18 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.memory.MemoryLockStore;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A lock store's server: remembers and compares, has a clock of its own, and can be down, frozen, read-only, or forget. */
@@ -29,6 +33,13 @@ final class Server {
     long jumpedAt = -1;
     /** How often each event of a run was told, by its name and the run's token. */
     final Map<String, Integer> told = new HashMap<>();
+
+    /** The fence and trigger id in each token's first event. */
+    private final Map<String, String> identities = new HashMap<>();
+    /** Tokens whose events disagree on the fence or the trigger id. */
+    final Set<String> contradicted = new HashSet<>();
+    /** Receives the job whenever this server applies a revocation. */
+    Consumer<String> onRevocation = job -> {};
 
     private final World world;
     private final List<String> indexers;
@@ -73,6 +84,9 @@ final class Server {
 
     View write(Write write) {
         View view = memory.write(write).result();
+        if (view.applied() && OwnerToken.revoked(write.owner())) {
+            onRevocation.accept(write.names().get(0));
+        }
         if (view.applied() && announces) {
             write.event().ifPresent(this::tell);
         }
@@ -90,8 +104,19 @@ final class Server {
             lastTold.removeLast();
         }
         told.merge(key, 1, Integer::sum);
+        compareIdentity(event);
         world.tell("  told %s", key);
         subscribers.accept(event);
+    }
+
+    private void compareIdentity(Announcement event) {
+        JsonObject json = new JsonObject(event.json());
+        if (json.containsKey("fence")) {
+            String identity = json.getLong("fence") + " " + json.getString("triggerId");
+            if (!identities.computeIfAbsent(event.token(), token -> identity).equals(identity)) {
+                contradicted.add(event.token());
+            }
+        }
     }
 
     void keepSnapshot() {

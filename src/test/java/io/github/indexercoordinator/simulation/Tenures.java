@@ -12,12 +12,17 @@ final class Tenures {
     /** By node and indexer, the servers that did not respond last. */
     private final Map<String, Set<Server>> silent = new HashMap<>();
 
+    /** When a request last failed, by node, job and server. */
+    private final Map<String, Long> lastFailure = new HashMap<>();
+    /** When a write that takes a token's locks last failed, was refused or arrived late. */
+    private final Map<String, Long> lastDisturbance = new HashMap<>();
+
     /** One run's locks in one server. */
     private static final class Tenure {
         private long renewed = Long.MIN_VALUE / 2;
         private long set = Long.MIN_VALUE / 2;
         private long freed = Long.MAX_VALUE;
-        private boolean missed;
+        private boolean missedAtGrant;
     }
 
     Tenures(World world) {
@@ -30,6 +35,7 @@ final class Tenures {
             missing.remove(server);
         } else {
             missing.add(server);
+            lastFailure.put(node.id() + " " + indexer + " " + server.name, world.now());
         }
     }
 
@@ -39,11 +45,37 @@ final class Tenures {
 
     /** A node has asked for a lock, or renewed it. */
     void asked(String token, Server server, long sent, boolean held) {
-        Tenure tenure = of(token, server);
-        tenure.missed = !held;
         if (held) {
-            tenure.renewed = sent;
+            of(token, server).renewed = sent;
+        } else {
+            disturbed(token);
         }
+    }
+
+    void disturbed(String token) {
+        lastDisturbance.put(token, world.now());
+    }
+
+    long disturbedAt(String token) {
+        return lastDisturbance.getOrDefault(token, 0L);
+    }
+
+    /** Records whether the attempt that granted this run, one read and two rounds of writes, missed the server. */
+    void granted(Command run, Server server) {
+        String caller = run.node.id() + " " + run.indexer;
+        long failedAt = lastFailure.getOrDefault(caller + " " + server.name, Long.MIN_VALUE);
+        of(run.token, server).missedAtGrant = failedAt >= world.now() - 3 * Fleet.TIMEOUT
+                || silent.getOrDefault(caller, Set.of()).contains(server);
+    }
+
+    /** Whether the server stored this run and has not lost data since. */
+    boolean remembers(Command run, Server server) {
+        return of(run.token, server).renewed > server.forgotAt;
+    }
+
+    /** Whether the server's clock was set after it last stored this token's locks. */
+    boolean clockSetUnder(String token, Server server) {
+        return server.jumpedAt >= Math.max(0, of(token, server).set);
     }
 
     /** A server has set a lock, whether anybody still waits for that or not. */
@@ -68,11 +100,9 @@ final class Tenures {
         return of(run.token, server).renewed >= 0 && !holds(run, server);
     }
 
-    /** Whether a run could not know what a server knows. */
+    /** Whether the run was granted without an answer from the server. */
     boolean missed(Command run, Server server) {
-        return of(run.token, server).missed
-                || silent.getOrDefault(run.node.id() + " " + run.indexer, Set.of())
-                        .contains(server);
+        return of(run.token, server).missedAtGrant;
     }
 
     /** Whether something has happened to a server since a run was renewed there. */

@@ -1,0 +1,86 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.LockStore.Announcement;
+import io.github.indexercoordinator.lock.LockStore.View;
+import io.github.indexercoordinator.lock.LockStore.Write;
+import io.github.indexercoordinator.time.Timers;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A grant that was sent to the stores but has not led to a run. A store may have applied it and published {@code
+ * lock-won} although the reply was lost, or may still do so. If the run does not start, every such store must receive
+ * a retraction. Used from the job's context.
+ */
+final class UnconfirmedGrant {
+    private final Race.Contest contest;
+    private final LastRun run;
+    private final LastRun preceding;
+    private final Timers timers;
+    /** For each store that still needs the retraction, the ledger text that the grant's write expects. */
+    private final Map<LockStore, String> pending = new LinkedHashMap<>();
+
+    private boolean retracting;
+
+    UnconfirmedGrant(Race.Contest contest, LastRun run, LastRun preceding, Timers timers) {
+        this.contest = contest;
+        this.run = run;
+        this.preceding = preceding;
+        this.timers = timers;
+    }
+
+    void sentTo(LockStore store, Write write) {
+        pending.put(store, write.seen());
+    }
+
+    /** Whether the {@code lock-won} of this grant still describes that run. A store publishes only one per token. */
+    boolean describes(LastRun other) {
+        return !retracting
+                && run.fence() == other.fence()
+                && run.info().trigger().equals(other.info().trigger());
+    }
+
+    /**
+     * The write that frees the locks and publishes the run's end. It changes the ledger, so the store refuses the
+     * grant's write if that arrives later.
+     *
+     * @param clock the store's, in microseconds since 1970
+     */
+    Write retraction(LockStore store, Copy copy, Ledger ledger, long clock) {
+        retracting = true;
+        return free(store, copy, ledger.ended(run.neverBegan(preceding, clock / 1000), false));
+    }
+
+    /** Keeps sending the retraction to the stores that have not applied it, once per heartbeat. */
+    void retractExceptIn(Set<LockStore> done) {
+        pending.keySet().stream().filter(store -> !done.contains(store)).forEach(this::retractLater);
+    }
+
+    private void retractLater(LockStore store) {
+        timers.after(
+                contest.heartbeat(),
+                () -> store.look(contest.names())
+                        .compose(view -> store.write(lateRetraction(store, view)))
+                        .onComplete(written -> {
+                            if (written.failed() || !written.result().applied()) {
+                                retractLater(store);
+                            }
+                        }));
+    }
+
+    /** Leaves a ledger alone that has moved on: it may describe a run that holds the lock now. */
+    private Write lateRetraction(LockStore store, View view) {
+        Copy copy = Copy.of(view.ledger());
+        boolean affected = copy.text().equals(pending.get(store))
+                || copy.ledger().last().token().equals(run.token());
+        return affected ? retraction(store, copy, copy.ledger(), view.clock()) : free(store, copy, copy.ledger());
+    }
+
+    private Write free(LockStore store, Copy copy, Ledger next) {
+        Optional<Announcement> event =
+                store.announces() ? Optional.of(contest.announcing().neverBegan(run)) : Optional.empty();
+        return Write.free(contest.names(), copy, next, run.token(), event);
+    }
+}
