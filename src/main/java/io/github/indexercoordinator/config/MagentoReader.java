@@ -184,7 +184,7 @@ final class MagentoReader {
             List<String> warnings = new ArrayList<>();
             for (String uri : values.get(Schema.REDIS_URIS)) {
                 uses.stream()
-                        .filter(use -> sameServer(URI.create(uri), use))
+                        .filter(use -> !StoreUri.isUnixSocket(uri) && sameServer(URI.create(uri), use))
                         .forEach(use -> warnings.add(warning(URI.create(uri), use)));
             }
             return warnings;

@@ -45,7 +45,11 @@ record RedisReader(Values values, NamedFiles files) {
     }
 
     private void checkTopology(Topology topology, List<String> uris, String master) {
-        if (topology == Topology.SENTINEL) {
+        if (topology != Topology.STANDALONE
+                && topology != Topology.NONE
+                && uris.stream().anyMatch(StoreUri::isUnixSocket)) {
+            values.fault(Schema.REDIS_URIS.path(), "a Unix socket requires topology standalone");
+        } else if (topology == Topology.SENTINEL) {
             checkSentinels(uris, master);
         } else if (!master.isEmpty()) {
             values.fault(Schema.REDIS_SENTINEL_MASTER.path(), "has an effect with topology sentinel only");

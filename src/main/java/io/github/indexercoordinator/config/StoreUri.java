@@ -15,6 +15,8 @@ record StoreUri(String scheme, String expected) {
     static final StoreUri MYSQL =
             new StoreUri("mysql", "must be like mysql://user@host:3306/magento, or mysqls:// for TLS");
 
+    private static final String SOCKET_PATH = "/([\\w./~+=,:-]|%\\p{XDigit}{2}){1,107}";
+
     static ValueType<List<String>> redis() {
         ValueType<List<String>> list = Types.list(StoreUri::withoutCredentials);
         return new ValueType<>(list.form(), given -> redis(list.read(given)), list.shown());
@@ -44,6 +46,10 @@ record StoreUri(String scheme, String expected) {
     private static List<String> redis(List<String> uris) throws UnfitException {
         for (int i = 0; i < uris.size(); i++) {
             String entry = "entry " + (i + 1) + " ";
+            if (isUnixSocket(uris.get(i))) {
+                checkRedisSocket(entry, uris.get(i));
+                continue;
+            }
             URI uri = REDIS.read(entry, uris.get(i));
             boolean more = uri.getRawQuery() != null || uri.getRawFragment() != null;
             if (more || !uri.getRawPath().matches("/?|/[0-9]{1,5}")) {
@@ -54,6 +60,24 @@ record StoreUri(String scheme, String expected) {
         return uris;
     }
 
+    static boolean isUnixSocket(String redisUri) {
+        return redisUri.startsWith("unix:");
+    }
+
+    private static void checkRedisSocket(String entry, String text) throws UnfitException {
+        if (!text.matches("unix://" + SOCKET_PATH + "(\\?db=[0-9]{1,5})?")) {
+            throw new UnfitException(entry + "must be like unix:///run/redis/redis.sock?db=0;"
+                    + " put credentials in redis.username and redis.password");
+        }
+    }
+
+    private static void checkMysqlSocket(URI uri) throws UnfitException {
+        if (!uri.getRawQuery().matches("socket=" + SOCKET_PATH) || MYSQL.encrypted(uri.toString())) {
+            throw new UnfitException("must be like mysql://user@localhost/magento?socket=/run/mysqld/mysqld.sock,"
+                    + " with an absolute path and without TLS");
+        }
+    }
+
     private static String mysql(String text) throws UnfitException {
         if (text.isEmpty()) {
             return text;
@@ -62,7 +86,13 @@ record StoreUri(String scheme, String expected) {
         if (uri.getUserInfo() == null) {
             throw new UnfitException(MYSQL.expected + "; the user is missing");
         }
-        if (!uri.getRawPath().matches("/[^/]{1,64}") || uri.getRawQuery() != null || uri.getRawFragment() != null) {
+        boolean socket = String.valueOf(uri.getRawQuery()).startsWith("socket=");
+        if (socket) {
+            checkMysqlSocket(uri);
+        }
+        if (!uri.getRawPath().matches("/[^/]{1,64}")
+                || (uri.getRawQuery() != null && !socket)
+                || uri.getRawFragment() != null) {
             throw new UnfitException("must end with the name of the database, such as /magento");
         }
         return text;

@@ -35,6 +35,7 @@ final class Link<S extends Link.Session> {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     private static final Duration FIRST_WAIT = Duration.ofMillis(100);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     private static final int MOST_FAULTS = 20;
 
     private final Vertx vertx;
@@ -52,6 +53,10 @@ final class Link<S extends Link.Session> {
     private boolean down;
     private boolean closed;
     private volatile boolean up;
+    private long checkTimer = -1;
+
+    /** Whether an operation has failed and no thorough health check has passed since. */
+    private boolean suspect;
 
     /** One live connection, from its handshake to its loss; never used again after that. Used on the link's context only. */
     abstract static class Session {
@@ -63,6 +68,11 @@ final class Link<S extends Link.Session> {
 
         /** Where it leads: {@code Redis at host:port}. */
         abstract String title();
+
+        /** The pause between routine health checks. */
+        Duration checkInterval() {
+            return CHECK_INTERVAL;
+        }
 
         /** Closes the socket and fails what is on its way. */
         abstract void close(LinkFailure cause);
@@ -99,6 +109,7 @@ final class Link<S extends Link.Session> {
             String name,
             Duration timeout,
             Supplier<Future<Opening<S>>> open,
+            HealthCheck<S> health,
             Function<Throwable, LinkFailure> failure,
             UnaryOperator<String> advice) {}
 
@@ -162,22 +173,49 @@ final class Link<S extends Link.Session> {
 
     private <T extends @Nullable Object> void settle(Promise<T> promise, AsyncResult<T> answer) {
         if (answer.failed()) {
-            LinkFailure failure = server.failure().apply(answer.cause());
-            tellFault(failure);
-            if (up && failure.refusesWrites()) {
-                tellDown(failure);
-            }
-            if (session != null && failure.wantsNewSession()) {
-                session.lose(failure);
-            }
-        } else if (up && down) {
-            tellUp();
+            tellFault(server.failure().apply(answer.cause()));
         }
         try {
             promise.handle(answer);
         } catch (RejectedExecutionException gone) {
             // Who asked on a worker that is undeployed by now must not keep the others from theirs.
-            LOG.debug("nobody waits for an answer any more");
+            LOG.debug("the caller is no longer waiting for this response");
+        }
+    }
+
+    /** Runs the thorough health check, because an operation has failed, and reconnects if that fails too. */
+    void verify(Throwable cause) {
+        if (server.failure().apply(cause).kind() == Kind.NOT_SENT) {
+            return;
+        }
+        context.runOnContext(hop -> {
+            if (!suspect) {
+                suspect = true;
+                S current = session;
+                if (current != null) {
+                    check(current)
+                            .onFailure(refusal -> current.lose(server.failure().apply(refusal)));
+                }
+            }
+        });
+    }
+
+    private Future<Void> check(S checked) {
+        Future<?> passed = suspect
+                ? server.health().thorough().apply(checked).andThen(result -> suspect = result.failed())
+                : server.health().routine().apply(checked);
+        return passed.<Void>mapEmpty()
+                .recover(cause ->
+                        Future.failedFuture(server.failure().apply(cause).from(checked.title())));
+    }
+
+    private void scheduleCheck(S checked) {
+        if (checked.lost == null) {
+            checkTimer = vertx.setTimer(
+                    checked.checkInterval().toMillis(),
+                    due -> check(checked)
+                            .onSuccess(passed -> scheduleCheck(checked))
+                            .onFailure(cause -> checked.lose(server.failure().apply(cause))));
         }
     }
 
@@ -202,7 +240,8 @@ final class Link<S extends Link.Session> {
         if (closed) {
             abandon.run();
         }
-        next.session()
+        next.greeted(this::check, server.failure())
+                .session()
                 .onSuccess(this::connected)
                 .onFailure(cause -> failed(server.failure().apply(cause)));
     }
@@ -222,10 +261,12 @@ final class Link<S extends Link.Session> {
             opening = Promise.promise();
             opening.complete(opened);
         }
+        scheduleCheck(opened);
         opened.onLost(this::lost);
     }
 
     private void lost(LinkFailure cause) {
+        vertx.cancelTimer(checkTimer);
         session = null;
         up = false;
         opening = Promise.promise();
@@ -244,6 +285,7 @@ final class Link<S extends Link.Session> {
             return;
         }
         fail(cause.beforeSending());
+        listener.attemptFailed(cause);
         tellDown(cause);
         retry();
     }
@@ -297,7 +339,7 @@ final class Link<S extends Link.Session> {
                     server.advice().apply(cause.code()));
         } else {
             // A warning would be one for each of a node's connections; whoever misses the server says so by itself.
-            LOG.info("{} ({}); trying again until it responds", cause.getMessage(), server.name());
+            LOG.info("{} ({}); reconnecting", cause.getMessage(), server.name());
         }
     }
 

@@ -3,7 +3,6 @@ package io.github.indexercoordinator.link;
 import io.github.indexercoordinator.config.FileContent;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
@@ -26,11 +25,6 @@ public final class LinkFailure extends Exception {
     /** The code of a fault that no other try will remove: what is configured is not what is there. */
     static final String UNFIT = "UNFIT";
 
-    /** The last two are MySQL's: a full disk, a full table. */
-    private static final Set<String> WRITES_REFUSED = Set.of("OOM", "MISCONF", "NOREPLICAS", "1021", "1114");
-
-    private static final String NO_TABLE = "1146";
-
     private final Kind kind;
     private final String code;
 
@@ -51,16 +45,6 @@ public final class LinkFailure extends Exception {
     /** The server's code for the error, {@code OOM}, {@code 1205}; empty when the server said nothing. */
     public String code() {
         return code;
-    }
-
-    /** Whether the server responds, and takes no writes for now: its memory or disk is full, or its replicas are gone. */
-    boolean refusesWrites() {
-        return WRITES_REFUSED.contains(code);
-    }
-
-    /** Whether what each session begins by making sure of is gone: somebody has dropped our table, or put an old copy in its database's place. */
-    boolean wantsNewSession() {
-        return code.equals(NO_TABLE);
     }
 
     /** Whether what is configured cannot work; for a command it is a fault of the configuration. */
@@ -93,6 +77,13 @@ public final class LinkFailure extends Exception {
     /** What a command fails with that this kept from being sent; a fault stays one, for a person must hear of it. */
     LinkFailure beforeSending() {
         return kind == Kind.FAULT ? this : notSent(String.valueOf(getMessage()));
+    }
+
+    /** Adds the server's name to an error that the server itself returned. */
+    LinkFailure from(String server) {
+        return code.isEmpty()
+                ? this
+                : new LinkFailure(kind, code, server + " rejects lock operations: " + getMessage());
     }
 
     static LinkFailure notSent(String message) {

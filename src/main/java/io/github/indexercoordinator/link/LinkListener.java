@@ -10,4 +10,7 @@ public interface LinkListener {
 
     /** The connection is gone, or the first try for one has failed. Told once for each outage. */
     default void down(LinkFailure cause) {}
+
+    /** An attempt to connect has failed. Called for every attempt. */
+    default void attemptFailed(LinkFailure cause) {}
 }

@@ -8,12 +8,13 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
  * Where the session goes and how it behaves. Prints itself without its password.
  *
- * @param uri {@code mysql[s]://user[:password]@host[:port]/database}; a password in it wins over the next one
+ * @param uri {@code mysql[s]://user[:password]@host[:port]/database[?socket=/path]}; a password in it wins over the next one
  * @param password asked for each new session; empty: none
  * @param tls how a {@code mysqls://} server is checked
  * @param timeout a statement that is not answered within it fails, and ends the session
@@ -23,11 +24,12 @@ import java.util.function.Supplier;
 public record MysqlAddress(
         String uri, Supplier<String> password, TlsSettings tls, Duration timeout, Duration idleLimit, String name) {
     private static final int DEFAULT_PORT = 3306;
+    private static final String SOCKET = "socket=";
 
     public MysqlAddress {
         checkAddress(parse(uri));
         if (timeout.isZero() || timeout.isNegative()) {
-            throw new IllegalArgumentException("a statement needs time; got " + timeout);
+            throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
         }
     }
 
@@ -36,13 +38,24 @@ public record MysqlAddress(
         return new MysqlAddress(uri, password, tls, timeout, idleLimit, newName);
     }
 
+    MysqlAddress withTimeout(Duration newTimeout) {
+        return new MysqlAddress(uri, password, tls, newTimeout, idleLimit, name);
+    }
+
+    /** The Unix socket to connect to instead of the host and port. */
+    Optional<String> socket() {
+        return Optional.ofNullable(parse(uri).getQuery())
+                .filter(query -> query.startsWith(SOCKET))
+                .map(query -> query.substring(SOCKET.length()));
+    }
+
     String title() {
         return "MySQL at " + hostAndPort();
     }
 
-    /** The server as people may see it: host and port. */
+    /** The server as people may see it: host and port, or the socket path. */
     public String hostAndPort() {
-        return host() + ":" + port();
+        return socket().orElseGet(() -> host() + ":" + port());
     }
 
     /** The database that holds the rows. */
@@ -94,8 +107,8 @@ public record MysqlAddress(
     private static void checkAddress(URI uri) {
         boolean mysql = "mysql".equals(uri.getScheme()) || "mysqls".equals(uri.getScheme());
         if (!mysql || uri.getHost() == null || uri.getRawPath().length() < 2) {
-            throw new IllegalArgumentException("not the address of a MySQL database; it has the form"
-                    + " mysql://user@host:port/database, or mysqls:// for TLS");
+            throw new IllegalArgumentException(
+                    "invalid MySQL address; expected" + " mysql://user@host:port/database, or mysqls:// for TLS");
         }
     }
 }

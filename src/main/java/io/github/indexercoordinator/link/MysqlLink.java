@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -27,15 +28,45 @@ public final class MysqlLink {
             RandomGenerator random,
             LinkListener listener,
             Function<MysqlSession, Future<Void>> greeting) {
+        this(vertx, address, random, listener, greeting, HealthCheck.of(MysqlLink::ping));
+    }
+
+    /** Opens a session that counts as up only while it passes a health check. */
+    public MysqlLink(
+            Vertx vertx,
+            MysqlAddress address,
+            RandomGenerator random,
+            LinkListener listener,
+            Function<MysqlSession, Future<Void>> greeting,
+            HealthCheck<MysqlSession> health) {
+        this(vertx, address, address.timeout(), random, listener, greeting, health);
+    }
+
+    /** @param statementLimit how long the server may work on one statement */
+    MysqlLink(
+            Vertx vertx,
+            MysqlAddress address,
+            Duration statementLimit,
+            RandomGenerator random,
+            LinkListener listener,
+            Function<MysqlSession, Future<Void>> greeting,
+            HealthCheck<MysqlSession> health) {
         this.address = address;
+        MysqlConnector connector = new MysqlConnector(vertx, address, statementLimit);
         Link.Server<MysqlSession> server = new Link.Server<>(
                 address.title(),
                 address.name(),
                 address.timeout(),
-                () -> Future.succeededFuture(MysqlSession.open(vertx, address).greeted(greeting, MysqlErrors::of)),
+                () -> Future.succeededFuture(connector.open().greeted(greeting, MysqlErrors::of)),
+                health,
                 MysqlErrors::of,
                 MysqlErrors::advice);
         link = new Link<>(vertx, server, random, listener);
+    }
+
+    static Future<?> ping(MysqlSession session) {
+        // A Galera member without quorum rejects DO, but still answers a SELECT that reads no table.
+        return session.query("DO 0");
     }
 
     /** Where it goes. */
@@ -48,14 +79,24 @@ public final class MysqlLink {
         return link.isUp();
     }
 
-    /** Sends one or more fixed statements in one go; the result is the last one's. */
+    /** Sends one statement without values. */
     public Future<RowSet<Row>> query(String sql) {
-        return link.use(session -> session.query(sql));
+        return use(session -> session.query(sql));
     }
 
-    /** Sends prepared statements in one go, each a transaction of its own; the results in their order. */
+    /** Sends prepared statements in order, each as its own transaction. */
     public Future<List<RowSet<Row>>> run(List<MysqlSession.Statement> statements) {
-        return link.use(session -> session.run(statements));
+        return use(session -> session.run(statements));
+    }
+
+    /** Runs an operation of several statements on the link's context. No other operation runs between them. */
+    public <T> Future<T> use(Function<MysqlSession, Future<T>> operation) {
+        return link.use(session -> session.enqueue(operation));
+    }
+
+    /** Reports a failed operation. The link reconnects if the thorough health check fails too. */
+    public void verify(Throwable cause) {
+        link.verify(cause);
     }
 
     /** Closes the session and fails what is on its way. Completes when that is done; never fails; may be repeated. */

@@ -29,10 +29,10 @@ public final class MysqlSessions implements DatabaseSessions {
     private static final String SEE =
             "SELECT ID AS id, HOST AS host, ID = CONNECTION_ID() AS own FROM information_schema.PROCESSLIST";
 
-    /** Without the privilege PROCESS the second shows our user's sessions only, and so nothing left; the first is refused then. */
-    private static final String SEE_ALL = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1; " + SEE;
+    /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
+    private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
 
-    private final String see;
+    private final boolean sameUser;
     private final Vertx vertx;
     private final MysqlLink link;
     private final BootClock clock;
@@ -40,7 +40,7 @@ public final class MysqlSessions implements DatabaseSessions {
 
     /** @param clients the user that they have there; empty: nobody can say */
     public MysqlSessions(Vertx vertx, MysqlLink link, BootClock clock, String clients) {
-        see = clients.equals(link.address().user()) ? SEE : SEE_ALL;
+        sameUser = clients.equals(link.address().user());
         this.vertx = vertx;
         this.link = link;
         this.clock = clock;
@@ -68,7 +68,7 @@ public final class MysqlSessions implements DatabaseSessions {
 
     @Override
     public Future<Boolean> end(Set<InetSocketAddress> clients, Duration deadline) {
-        return link.query(see)
+        return link.use(this::processList)
                 .compose(sessions -> kill(sessions, clients))
                 .recover(cause -> {
                     tell(cause);
@@ -80,6 +80,10 @@ public final class MysqlSessions implements DatabaseSessions {
                     }
                     return vertx.timer(PAUSE.toMillis()).compose(later -> end(clients, deadline));
                 });
+    }
+
+    private Future<RowSet<Row>> processList(MysqlSession session) {
+        return sameUser ? session.query(SEE) : session.query(REQUIRE_PROCESS).compose(allowed -> session.query(SEE));
     }
 
     /** Whether there was one. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where one connection goes and how long its commands may take. Prints itself without its password.
  *
- * @param uri {@code redis[s]://[user:password@]host[:port][/database]}; what stands in it wins over the next two
+ * @param uri {@code redis[s]://[user:password@]host[:port][/database]} or {@code unix:///path[?db=database]};
+ *     what stands in it wins over the next two
  * @param username empty: the default user
  * @param password asked for each new connection; empty: none
  * @param tls how a {@code rediss://} server is checked
@@ -29,7 +30,7 @@ public record RedisAddress(
     public RedisAddress {
         checkAddress(parse(uri));
         if (timeout.isZero() || timeout.isNegative()) {
-            throw new IllegalArgumentException("a command needs time; got " + timeout);
+            throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
         }
     }
 
@@ -73,9 +74,12 @@ public record RedisAddress(
         return Future.succeededFuture(this);
     }
 
-    /** The server as people may see it: host and port. */
+    /** The server as people may see it: host and port, or the socket path. */
     public String hostAndPort() {
         URI parsed = parse(uri);
+        if (isUnixSocket(parsed)) {
+            return parsed.getPath();
+        }
         return parsed.getHost() + ":" + (parsed.getPort() < 0 ? DEFAULT_PORT : parsed.getPort());
     }
 
@@ -88,11 +92,15 @@ public record RedisAddress(
         return "RedisAddress[" + hostAndPort() + ", " + name + "]";
     }
 
+    private static boolean isUnixSocket(URI uri) {
+        return "unix".equals(uri.getScheme());
+    }
+
     private static void checkAddress(URI uri) {
         boolean redis = "redis".equals(uri.getScheme()) || "rediss".equals(uri.getScheme());
-        if (!redis || uri.getHost() == null) {
-            throw new IllegalArgumentException("not the address of a Redis server; it has the form"
-                    + " redis://host:port/database, or rediss:// for TLS");
+        if (!isUnixSocket(uri) && (!redis || uri.getHost() == null)) {
+            throw new IllegalArgumentException(
+                    "invalid Redis address; expected" + " redis://host:port/database, or rediss:// for TLS");
         }
     }
 }

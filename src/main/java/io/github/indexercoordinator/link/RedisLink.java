@@ -51,6 +51,7 @@ public final class RedisLink {
                 server.name(),
                 server.timeout(),
                 () -> open(vertx, server, greeting),
+                HealthCheck.none(),
                 RedisErrors::of,
                 RedisErrors::advice);
         link = new Link<>(vertx, goal, random, listener);

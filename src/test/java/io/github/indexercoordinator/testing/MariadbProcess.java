@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.testing;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A MariaDB server as a process of its own, on a free port, with data of its own: to be killed, stopped, started. */
+/** A MariaDB or MySQL server process on a free port, with its own data directory. */
 public final class MariadbProcess extends ServerProcess {
     private static final String USER = "test";
     private static @Nullable MariadbProcess shared;
@@ -33,6 +35,25 @@ public final class MariadbProcess extends ServerProcess {
     /** MariaDB 10.2. */
     public static MariadbProcess old() {
         return new MariadbProcess(MariadbProgram.old());
+    }
+
+    /** MySQL 8.0 from {@code MYSQL_80_HOME}. Skips the test if that is not set. */
+    public static MariadbProcess mysql80(String... options) {
+        return mysql("MYSQL_80_HOME", options);
+    }
+
+    /** MySQL 8.4 from {@code MYSQL_84_HOME}. Skips the test if that is not set. */
+    public static MariadbProcess mysql84(String... options) {
+        return mysql("MYSQL_84_HOME", options);
+    }
+
+    private static MariadbProcess mysql(String variable, String... options) {
+        String home = System.getenv().getOrDefault(variable, "");
+        assumeTrue(!home.isEmpty(), variable + " is not set");
+        Stream<String> lean = Stream.of("--mysqlx=OFF", "--performance-schema=OFF");
+        return new MariadbProcess(
+                MariadbProgram.mysql(Path.of(home)),
+                Stream.concat(lean, Stream.of(options)).toArray(String[]::new));
     }
 
     private MariadbProcess(MariadbProgram program, String... options) {
@@ -81,7 +102,7 @@ public final class MariadbProcess extends ServerProcess {
         command.addAll(List.of(
                 "--port=" + port,
                 "--bind-address=127.0.0.1",
-                "--socket=" + folder.resolve("s.sock"),
+                "--socket=" + socket(),
                 "--pid-file=" + folder.resolve("pid"),
                 "--init-file=" + folder.resolve("init.sql"),
                 // Each start empties it, also of what another server has there.
@@ -106,6 +127,11 @@ public final class MariadbProcess extends ServerProcess {
             throw new IOException("MariaDB ended at once: " + log);
         }
         return log.contains("ready for connections");
+    }
+
+    /** Its Unix socket. */
+    public Path socket() {
+        return folder.resolve("s.sock");
     }
 
     public int port() {

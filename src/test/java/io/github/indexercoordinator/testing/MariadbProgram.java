@@ -69,6 +69,12 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
                 base, base.resolve("scripts/mysql_install_db"), base.resolve("bin/mysqld"), base.resolve("bin/mysql"));
     }
 
+    /** A MySQL installation, whose server creates its own data directory. */
+    static MariadbProgram mysql(Path home) {
+        Path server = home.resolve("bin/mysqld");
+        return new MariadbProgram(home, server, server, found().client());
+    }
+
     /** Made by the first test that needs it, and kept with what the build makes: it is large. */
     private static synchronized Path unpacked(String name, String jar) {
         Path base = Path.of("target", name).toAbsolutePath();
@@ -122,7 +128,7 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
                 "--no-defaults",
                 "--basedir=" + base,
                 "--datadir=" + data,
-                "--auth-root-authentication-method=normal"));
+                installer.equals(server) ? "--initialize-insecure" : "--auth-root-authentication-method=normal"));
         command.addAll(asRoot());
         Path log = data.resolveSibling("install.log");
         ProcessBuilder installing =

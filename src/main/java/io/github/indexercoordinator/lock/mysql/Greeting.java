@@ -15,46 +15,36 @@ final class Greeting {
 
     private final MysqlNames names;
     private final Statements statements;
-    private final String settings;
-    private final String writing;
 
-    Greeting(MysqlNames names, Statements statements, long idleSeconds) {
+    Greeting(MysqlNames names, Statements statements) {
         this.names = names;
         this.statements = statements;
-        writing = "UPDATE `" + names.table() + "` SET owner = owner WHERE name = ''";
-        // A heartbeat waits for nobody's row lock longer than a second.
-        settings = "SET SESSION wait_timeout = " + idleSeconds + ", innodb_lock_wait_timeout = 1, autocommit = 1,"
-                + " sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION'; SET SESSION TRANSACTION READ WRITE";
     }
 
     Future<Void> greet(MysqlSession session) {
-        return session.query(settings)
+        return session.query("SET SESSION sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION'")
+                .compose(set -> session.query("SET SESSION TRANSACTION READ WRITE"))
                 .compose(set -> look(session))
                 .recover(cause ->
                         cause instanceof LinkFailure failure && failure.code().equals(UNKNOWN_TABLE)
                                 ? make(session, failure)
-                                : Future.failedFuture(unusable(cause)))
-                .onSuccess(ready -> session.keepAliveBy(writing));
+                                : Future.failedFuture(unusable(cause)));
     }
 
-    /** Fails where the server takes no writes. */
-    Future<Void> write(MysqlSession session) {
-        return session.query(writing).mapEmpty();
-    }
-
-    private Future<Void> look(MysqlSession session) {
+    /** Fails if the table cannot be read. */
+    Future<Void> look(MysqlSession session) {
         return session.run(List.of(statements.look(List.of("")))).mapEmpty();
     }
 
     private Future<Void> make(MysqlSession session, LinkFailure missing) {
         return session.query(statements.schema())
-                .onSuccess(made -> LOG.info("made the table {} in MySQL", names.table()))
+                .onSuccess(made -> LOG.info("created the table {} in MySQL", names.table()))
                 .compose(made -> look(session))
                 .recover(cause -> Future.failedFuture(unmakeable(cause, missing)));
     }
 
     private Throwable unmakeable(Throwable cause, LinkFailure missing) {
-        return cause instanceof LinkFailure failure && !failure.code().isEmpty()
+        return cause instanceof LinkFailure failure && failure.kind() == LinkFailure.Kind.FAULT
                 ? new LinkFailure(
                         LinkFailure.Kind.FAULT,
                         failure.code(),
@@ -69,8 +59,8 @@ final class Greeting {
                 ? new LinkFailure(
                         LinkFailure.Kind.FAULT,
                         failure.code(),
-                        "the table " + names.table() + " has not the columns of conf/schema.sql (" + cause.getMessage()
-                                + "): drop it, or set mysql.table to a name that is free")
+                        "the table " + names.table() + " lacks the columns of conf/schema.sql (" + cause.getMessage()
+                                + "): drop it, or set mysql.table to an unused name")
                 : cause;
     }
 }

@@ -1,26 +1,23 @@
 package io.github.indexercoordinator.lock.mysql;
 
 import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.link.HealthCheck;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.LinkListener;
+import io.github.indexercoordinator.link.LinkPair;
 import io.github.indexercoordinator.link.MysqlAddress;
 import io.github.indexercoordinator.link.MysqlLink;
-import io.github.indexercoordinator.link.MysqlSession.Statement;
+import io.github.indexercoordinator.link.MysqlSession;
 import io.github.indexercoordinator.lock.LockStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.sqlclient.Row;
-import io.vertx.sqlclient.RowSet;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Locks and ledgers in MySQL or MariaDB, a row for each lock. Writes have a session of their own, so that a heartbeat never waits behind
@@ -39,23 +36,32 @@ public final class MysqlLockStore implements LockStore {
     private final Statements statements;
     private final GetLocks getLocks;
 
-    /** @param listener hears how the session for writes fares */
+    /** The server's clock minus this JVM's monotonic clock at the last read, in microseconds. */
+    private volatile long clockOffset = System.currentTimeMillis() * 1000 - monotonicMicros();
+
+    /** @param listener is notified when the store goes down or comes up */
     public MysqlLockStore(
             Vertx vertx, MysqlAddress address, MysqlNames names, RandomGenerator random, LinkListener listener) {
         this.names = names;
         statements = new Statements(names.table());
-        getLocks = new GetLocks(names);
-        Greeting greeting = new Greeting(names, statements, address.idleSeconds());
+        getLocks = new GetLocks(names, address.idleSeconds());
+        Greeting greeting = new Greeting(names, statements);
+        WriteProbe probe = new WriteProbe(names.table());
+        LinkPair health = new LinkPair(listener);
         writes = new MysqlLink(
                 vertx,
                 address,
                 random,
-                listener,
-                session -> greeting.greet(session)
-                        .compose(ready -> greeting.write(session))
-                        .compose(ready -> getLocks.begin(session)));
+                health.writes(),
+                session -> greeting.greet(session).compose(ready -> getLocks.begin(session)),
+                new HealthCheck<>(probe::withoutChange, probe::withCommit));
         looks = new MysqlLink(
-                vertx, address.named(address.name() + "-looks"), random, LinkListener.NONE, greeting::greet);
+                vertx,
+                address.named(address.name() + "-looks"),
+                random,
+                health.reads(),
+                greeting::greet,
+                HealthCheck.of(greeting::look));
     }
 
     @Override
@@ -65,22 +71,74 @@ public final class MysqlLockStore implements LockStore {
 
     @Override
     public Future<View> look(List<String> wanted) {
-        List<Statement> questions = new ArrayList<>(List.of(looking(wanted)));
-        getLocks.looking(wanted).ifPresent(questions::add);
-        return looks.run(questions).map(answers -> {
-            Set<String> strangers = answers.size() > 1 ? getLocks.strangers(answers.get(1), wanted) : Set.of();
-            return view(false, answers.get(0), rows(answers.get(0)), wanted, strangers);
+        return looks.use(session -> read(session, wanted).compose(rows -> withExternalLocks(session, wanted, rows)))
+                .onFailure(looks::verify);
+    }
+
+    /**
+     * An older node marks no session, and can take both row and GET_LOCK between our two statements. It takes the row
+     * first and frees it last, so a GET_LOCK is external only if its row has stayed free throughout.
+     */
+    private Future<View> withExternalLocks(MysqlSession session, List<String> wanted, LockRows before) {
+        return getLocks.externalHolders(session, before.free()).compose(suspected -> {
+            if (suspected.isEmpty()) {
+                return Future.succeededFuture(before.view(false, Set.of()));
+            }
+            return read(session, wanted).map(after -> {
+                Set<String> external = new HashSet<>(suspected);
+                external.removeIf(name -> !after.unchangedSince(before, name));
+                return after.view(false, external);
+            });
         });
     }
 
     @Override
     public Future<View> write(Write write) {
-        return write(write, System.nanoTime() + writes.address().timeout().toNanos());
+        return writeUntil(write, System.nanoTime() + writes.address().timeout().toNanos())
+                .onFailure(writes::verify);
     }
 
-    /** Another program has taken its GET_LOCK since it was looked for: all is as it was before. */
-    private Future<View> withdrawn(Write write, long limit, Set<String> strangers) {
-        Write undone = new Write(
+    private Future<View> writeUntil(Write write, long deadline) {
+        return writes.use(session -> apply(session, write))
+                .recover(cause -> cause instanceof LinkFailure failure
+                                && CONTENTION.contains(failure.code())
+                                && System.nanoTime() < deadline
+                        ? writeUntil(write, deadline)
+                        : Future.failedFuture(cause));
+    }
+
+    private Future<View> apply(MysqlSession session, Write write) {
+        Future<Void> unlocked = write.holds() ? Future.succeededFuture() : getLocks.release(session, write);
+        return unlocked.compose(ready -> session.run(statements.write(write, rowNames(write.names()))))
+                .compose(result -> {
+                    boolean applied = result.rowCount() > 0;
+                    if (applied && write.holds()) {
+                        return getLocks.acquire(session, write)
+                                .compose(external -> external.isEmpty()
+                                        ? Future.succeededFuture(held(write))
+                                        : withdraw(session, write, external));
+                    }
+                    return read(session, write.names())
+                            .compose(rows -> applied || rows.complete()
+                                    ? Future.succeededFuture(rows.view(applied, Set.of()))
+                                    : session.run(statements.insert(rowNames(write.names())))
+                                            .compose(inserted -> apply(session, write)));
+                });
+    }
+
+    /** The result of a successful hold is known without reading it back, so a renewal is one round trip. */
+    private View held(Write write) {
+        Lock lock = new Lock(write.token(), Optional.of(write.ttl()));
+        return new View(
+                true,
+                clockOffset + monotonicMicros(),
+                write.next(),
+                Collections.nCopies(write.names().size(), lock));
+    }
+
+    /** Undoes a write, because an external program has taken one of its GET_LOCKs since the last read. */
+    private Future<View> withdraw(MysqlSession session, Write write, Set<String> external) {
+        Write undo = new Write(
                 write.names(),
                 /* seen= */ write.next(),
                 /* next= */ write.seen(),
@@ -88,85 +146,25 @@ public final class MysqlLockStore implements LockStore {
                 "",
                 Duration.ZERO,
                 Optional.empty());
-        return write(undone, limit)
-                .compose(free -> writes.run(List.of(looking(write.names()))))
-                .map(seen -> view(false, seen.get(0), rows(seen.get(0)), write.names(), strangers));
+        return apply(session, undo)
+                .compose(undone -> read(session, write.names()))
+                .map(rows -> rows.view(false, external));
     }
 
-    private Future<View> write(Write write, long limit) {
-        List<Statement> all = new ArrayList<>(getLocks.before(write));
-        int first = all.size();
-        all.add(statements.write(write, rowNames(write.names())));
-        all.add(looking(write.names()));
-        all.addAll(getLocks.after(write));
-        return writes.run(all)
-                .compose(answers -> {
-                    boolean applied = answers.get(first).rowCount() > 0;
-                    RowSet<Row> seen = answers.get(first + 1);
-                    Map<String, Row> rows = rows(seen);
-                    if (!applied && rows.size() < write.names().size()) {
-                        return writes.run(List.of(statements.insert(rowNames(write.names()))))
-                                .compose(there -> write(write, limit));
-                    }
-                    Set<String> strangers =
-                            applied ? getLocks.refused(write, answers.subList(first + 2, answers.size())) : Set.of();
-                    return strangers.isEmpty()
-                            ? Future.succeededFuture(view(applied, seen, rows, write.names(), strangers))
-                            : withdrawn(write, limit, strangers);
-                })
-                .recover(cause -> cause instanceof LinkFailure failure
-                                && CONTENTION.contains(failure.code())
-                                && System.nanoTime() < limit
-                        ? write(write, limit)
-                        : Future.failedFuture(cause));
+    private Future<LockRows> read(MysqlSession session, List<String> wanted) {
+        return session.run(statements.look(rowNames(wanted))).map(result -> {
+            LockRows rows = new LockRows(wanted, names, result);
+            clockOffset = rows.clock() - monotonicMicros();
+            return rows;
+        });
+    }
+
+    private static long monotonicMicros() {
+        return System.nanoTime() / 1000;
     }
 
     private List<String> rowNames(List<String> wanted) {
         return wanted.stream().map(names::row).toList();
-    }
-
-    private Statement looking(List<String> wanted) {
-        return statements.look(rowNames(wanted));
-    }
-
-    private static Map<String, Row> rows(RowSet<Row> answer) {
-        Map<String, Row> rows = new HashMap<>();
-        for (Row row : answer) {
-            if (row.getValue("name") != null) {
-                rows.put(text(row, "name"), row);
-            }
-        }
-        return rows;
-    }
-
-    /** @param strangers whose GET_LOCK another session has */
-    private View view(
-            boolean applied, RowSet<Row> answer, Map<String, Row> rows, List<String> wanted, Set<String> strangers) {
-        List<Lock> locks = new ArrayList<>();
-        for (String name : wanted) {
-            @Nullable Row row = rows.get(names.row(name));
-            String owner = owner(row);
-            if (owner.isEmpty() && strangers.contains(name)) {
-                locks.add(new Lock(GetLocks.OWNER, Optional.empty()));
-            } else if (owner.isEmpty() || row == null) {
-                locks.add(Lock.FREE);
-            } else {
-                locks.add(new Lock(owner, Optional.of(Duration.ofNanos(1000 * row.getLong("left_us")))));
-            }
-        }
-        @Nullable Row first = rows.get(names.row(wanted.get(0)));
-        long clock = answer.iterator().next().getLong("clock");
-        return new View(applied, clock, first == null ? "" : text(first, "ledger"), locks);
-    }
-
-    private static String owner(@Nullable Row row) {
-        return row == null ? "" : text(row, "owner");
-    }
-
-    /** Binary columns come as bytes, but not from every server. */
-    private static String text(Row row, String column) {
-        Object value = row.getValue(column);
-        return value instanceof Buffer bytes ? bytes.toString() : String.valueOf(value);
     }
 
     /**
@@ -175,7 +173,7 @@ public final class MysqlLockStore implements LockStore {
      */
     public Future<String> identity() {
         return looks.run(List.of(statements.identity()))
-                .map(answer -> text(answer.get(0).iterator().next(), "identity"));
+                .map(answer -> LockRows.text(answer.get(0).iterator().next(), "identity"));
     }
 
     /** The sessions that other programs have with the server. */
@@ -185,15 +183,14 @@ public final class MysqlLockStore implements LockStore {
 
     @Override
     public Future<Void> handOver(List<String> locks) {
-        return getLocks.handOver(locks)
-                .map(free -> writes.run(List.of(free)).<Void>mapEmpty())
-                .orElseGet(Future::succeededFuture);
+        return writes.use(session -> getLocks.release(session, locks));
     }
 
     @Override
     public Future<List<String>> chosen() {
         return looks.run(List.of(statements.chosen(names.row(LockKeys.chosen("")))))
-                .map(answer -> rows(answer.get(0)).keySet().stream()
+                .map(answer -> answer.get(0).stream()
+                        .map(row -> LockRows.text(row, "name"))
                         .map(names.keys()::chosenOf)
                         .flatMap(Optional::stream)
                         .toList());

@@ -62,7 +62,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         answer(vertx.close());
     }
 
-    private MysqlProbe probe() {
+    protected MysqlProbe probe() {
         return requireNonNull(probe);
     }
 
@@ -76,7 +76,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         return store(serverUri());
     }
 
-    private MysqlLockStore store(String uri) {
+    protected MysqlLockStore store(String uri) {
         MysqlAddress address =
                 new MysqlAddress(uri, () -> "", TlsSettings.STANDARD, Duration.ofSeconds(5), TTL, "contract");
         return new MysqlLockStore(

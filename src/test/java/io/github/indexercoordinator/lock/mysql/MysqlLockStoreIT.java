@@ -1,13 +1,20 @@
 package io.github.indexercoordinator.lock.mysql;
 
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.persistently;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlImage;
 import io.vertx.core.Vertx;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
@@ -46,6 +53,57 @@ final class MysqlLockStoreIT {
         @Override
         protected String serverUri() {
             return SERVER.uri("contract");
+        }
+    }
+
+    @Nested
+    final class Mysql80 extends Installed {
+        Mysql80() {
+            super(() -> MariadbProcess.mysql80("--default-authentication-plugin=mysql_native_password"));
+        }
+
+        @Test
+        void firstLoginWorksWithADifferentPluginThanTheDefault() throws Exception {
+            probe().tell("CREATE USER cold IDENTIFIED WITH caching_sha2_password BY 'secret'");
+            probe().tell("GRANT ALL ON contract.* TO cold");
+            MysqlLockStore cold = store(serverUri().replace("test@", "cold:secret@"));
+            assertThat(persistently(() -> answer(cold.look(NAMES))).ledger()).isEmpty();
+        }
+    }
+
+    @Nested
+    final class Mysql84 extends Installed {
+        Mysql84() {
+            super(MariadbProcess::mysql84);
+        }
+    }
+
+    @Tag("slow")
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    private abstract static class Installed extends MysqlLockStoreContract {
+        private final Supplier<MariadbProcess> factory;
+        private @Nullable MariadbProcess server;
+
+        Installed(Supplier<MariadbProcess> factory) {
+            this.factory = factory;
+        }
+
+        @BeforeAll
+        void start() throws Exception {
+            server = factory.get();
+            server.start();
+        }
+
+        @AfterAll
+        void stop() {
+            if (server != null) {
+                server.close();
+            }
+        }
+
+        @Override
+        protected String serverUri() {
+            return Objects.requireNonNull(server).uri("contract");
         }
     }
 

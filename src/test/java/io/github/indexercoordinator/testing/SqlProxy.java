@@ -1,0 +1,112 @@
+package io.github.indexercoordinator.testing;
+
+import io.vertx.core.buffer.Buffer;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** A MySQL proxy on loopback that, like ProxySQL, disconnects a client that pipelines statements. */
+public final class SqlProxy implements AutoCloseable {
+    private static final int HEADER_BYTES = 4;
+    private static final int COM_QUIT = 0x01;
+    private static final int COM_STMT_EXECUTE = 0x17;
+
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicInteger pipelined = new AtomicInteger();
+    private final int serverPort;
+    private volatile Consumer<String> beforeExecute = values -> {};
+
+    public SqlProxy(int serverPort) throws IOException {
+        this.serverPort = serverPort;
+        inBackground(this::accept);
+    }
+
+    public int port() {
+        return listener.getLocalPort();
+    }
+
+    /** How many clients were disconnected for pipelining. */
+    public int pipelined() {
+        return pipelined.get();
+    }
+
+    /** Runs an action before each prepared statement reaches the server. It receives the raw values. */
+    public void beforeExecute(Consumer<String> action) {
+        beforeExecute = action;
+    }
+
+    /** A task ends with an exception when its socket is closed. */
+    private void inBackground(Callable<?> task) {
+        var unused = threads.submit(task);
+    }
+
+    private Void accept() throws IOException {
+        while (true) {
+            Socket client = listener.accept();
+            Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+            client.setTcpNoDelay(true);
+            server.setTcpNoDelay(true);
+            AtomicBoolean awaitingResponse = new AtomicBoolean();
+            inBackground(() -> forwardRequests(client, server, awaitingResponse));
+            inBackground(() -> forwardResponses(server, client, awaitingResponse));
+        }
+    }
+
+    private Void forwardRequests(Socket client, Socket server, AtomicBoolean awaitingResponse) throws IOException {
+        try (client;
+                server) {
+            DataInputStream in = new DataInputStream(client.getInputStream());
+            while (true) {
+                byte[] packet = readPacket(in);
+                boolean command = packet[3] == 0 && packet[HEADER_BYTES] != COM_QUIT;
+                if (command && awaitingResponse.getAndSet(true)) {
+                    pipelined.incrementAndGet();
+                    throw new IOException("the client has pipelined a statement");
+                }
+                if (command && packet[HEADER_BYTES] == COM_STMT_EXECUTE) {
+                    beforeExecute.accept(new String(packet, StandardCharsets.ISO_8859_1));
+                }
+                server.getOutputStream().write(packet);
+            }
+        }
+    }
+
+    private static byte[] readPacket(DataInputStream in) throws IOException {
+        byte[] header = new byte[HEADER_BYTES];
+        in.readFully(header);
+        int length = Buffer.buffer(header).getUnsignedMediumLE(0);
+        byte[] packet = Arrays.copyOf(header, HEADER_BYTES + length);
+        in.readFully(packet, HEADER_BYTES, length);
+        return packet;
+    }
+
+    private static Void forwardResponses(Socket server, Socket client, AtomicBoolean awaitingResponse)
+            throws IOException {
+        try (client;
+                server) {
+            DataInputStream in = new DataInputStream(server.getInputStream());
+            while (true) {
+                byte[] packet = readPacket(in);
+                awaitingResponse.set(false);
+                client.getOutputStream().write(packet);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        threads.shutdownNow();
+    }
+}
