@@ -5,6 +5,7 @@ import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -27,6 +28,7 @@ public final class LockJson {
                 .put("lastRun", last.fence() == 0 ? null : run(last))
                 .put("lastDetail", text(last.info().detail()))
                 .put("waiting", status.waiting().map(LockJson::waiting).orElse(null))
+                .put("retryPending", Retry.outstanding(status.ledger()).isPresent())
                 .put("paused", pause(status));
     }
 

@@ -10,9 +10,14 @@ import java.util.Optional;
  * @param id names the request, so that it leads to one run however often it comes; empty: none
  * @param source who asks, for people
  * @param heardAt by the boot clock; never earlier than it was
+ * @param followUp present if a node derived the trigger from stored state
  */
-public record Ask(Optional<String> id, String source, Duration heardAt) {
+public record Ask(Optional<String> id, String source, Duration heardAt, Optional<FollowUp> followUp) {
     private static final int KEY_DIGITS = 16;
+
+    public Ask(Optional<String> id, String source, Duration heardAt) {
+        this(id, source, heardAt, Optional.empty());
+    }
 
     /** What a trigger id is called in ledgers: the first 16 hex digits of its SHA-256. */
     public static String key(String id) {

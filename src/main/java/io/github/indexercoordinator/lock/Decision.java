@@ -31,7 +31,7 @@ public final class Decision {
         SETTLED,
         /** Somebody has paused the indexer; what is owed stays owed. */
         PAUSED,
-        /** Each node that began the run has died, and nobody repeats it. */
+        /** The run is not repeated: it has died with too many nodes, or it may start {@link AtMostOnce}. */
         GIVEN_UP
     }
 
@@ -51,15 +51,20 @@ public final class Decision {
      * @param node this node's name, for people
      * @param queue whether a trigger wants a run that begins after it, and not just one that ends after it
      * @param remember for how long a trigger id is known
+     * @param atMostOnce whether runs that this node starts are never repeated
      */
-    public record Terms(String node, boolean queue, Duration remember) {}
+    public record Terms(String node, boolean queue, Duration remember, boolean atMostOnce) {
+        public Terms(String node, boolean queue, Duration remember) {
+            this(node, queue, remember, /* atMostOnce= */ false);
+        }
+    }
 
     /**
      * The decision.
      *
      * @param ledger what is to be remembered from now on
      * @param news whether enough stores must remember it before the answer counts
-     * @param asks what each trigger has come to, in their order
+     * @param asks what each trigger has come to, in their order; empty if they must be decided again
      */
     public record Answer(Kind kind, Ledger ledger, boolean news, List<Kind> asks) {
         public Answer {
@@ -79,6 +84,19 @@ public final class Decision {
      * @param token of this attempt; a run that has it is our own, whose beginning was not confirmed
      */
     public static Answer decide(Ledger ledger, List<Ask> asks, Sight sight, Terms terms, String token) {
+        Optional<Ledger> abandoned = AtMostOnce.abandonExpired(ledger, sight, token);
+        if (abandoned.isPresent()) {
+            return new Answer(Kind.GIVEN_UP, abandoned.get(), true, List.of());
+        }
+        Answer answer = decideTriggers(ledger, asks, sight, terms, token);
+        if (!terms.atMostOnce()) {
+            return answer;
+        }
+        Ledger next = answer.granted() ? AtMostOnce.mark(answer.ledger()) : AtMostOnce.withdraw(answer.ledger(), token);
+        return new Answer(answer.kind(), next, answer.news(), answer.asks());
+    }
+
+    private static Answer decideTriggers(Ledger ledger, List<Ask> asks, Sight sight, Terms terms, String token) {
         boolean running = sight.indexerTaken() && unfinished(ledger);
         long need = ledger.wanted();
         List<Long> wants = new ArrayList<>();
@@ -87,7 +105,10 @@ public final class Decision {
         Optional<Ledger.Request> unsettled = Optional.empty();
         for (Ask ask : asks) {
             long want = want(ledger, ask, running, sight, terms);
-            if (ask.id().isPresent()) {
+            // A retry keeps the id of the failed run's trigger, and is not a duplicate of it.
+            if (ask.id().isPresent()
+                    && want > 0
+                    && ask.followUp().filter(FollowUp::isRetry).isEmpty()) {
                 String key = Ask.key(ask.id().get());
                 want = known(ledger, ids, key, sight.clock(), terms).orElse(want);
                 ids.put(key, want);
@@ -97,14 +118,14 @@ public final class Decision {
             need = Math.max(need, want);
             wants.add(want);
         }
-        Ledger informed = ledger.knowing(ids);
+        Ledger informed = acceptFollowUps(ledger, asks).knowing(ids);
         Kind kind = kind(informed, need, running, sight, token);
         Ledger next =
                 switch (kind) {
                     case SETTLED, PAUSED -> ledger;
                     case COVERED, WAITS -> informed.wanting(need, newest);
                     case GIVEN_UP -> ledger.givenUp(sight.clock() / 1000);
-                    case GRANTED -> informed.begun(run(ledger, unsettled, need, sight.clock(), terms, token));
+                    case GRANTED -> informed.begun(run(informed, unsettled, need, sight.clock(), terms, token));
                 };
         return new Answer(
                 kind,
@@ -124,10 +145,12 @@ public final class Decision {
         if (begun(ledger, token)) {
             return new Answer(Kind.GRANTED, ledger, true, List.of());
         }
-        long fence = Math.max(sight.clock(), ledger.fence() + 1);
+        // This replaces the last run, whose failure must be recorded first.
+        Ledger before = AtMostOnce.abandonExpired(ledger, sight, token).orElse(ledger);
+        long fence = Math.max(sight.clock(), before.fence() + 1);
         LastRun run = new LastRun(
-                fence, token, ledger.last().tries(), info.after(ledger.last().info()));
-        return new Answer(Kind.GRANTED, ledger.held(run), true, List.of());
+                fence, token, before.last().tries(), info.after(before.last().info()));
+        return new Answer(Kind.GRANTED, before.held(run), true, List.of());
     }
 
     /** The rule for a program whose node was restarted: it keeps the locks unless somebody else has had them since. */
@@ -141,8 +164,23 @@ public final class Decision {
         return ledger.last().token().equals(token) && ledger.last().info().endedAt() == 0;
     }
 
+    private static Ledger acceptFollowUps(Ledger ledger, List<Ask> asks) {
+        Ledger accepted = ledger;
+        for (Ask ask : asks) {
+            if (ask.followUp().isPresent() && ask.followUp().get().neededIn(ledger)) {
+                accepted = ask.followUp().get().acceptIn(accepted);
+            }
+        }
+        return accepted;
+    }
+
     /** The fence of a completed run that would do for a trigger. */
     private static long want(Ledger ledger, Ask ask, boolean running, Sight sight, Terms terms) {
+        if (ask.followUp().isPresent()) {
+            long nextRun =
+                    ledger.wanted() > ledger.fence() ? ledger.wanted() : Math.max(ledger.fence() + 1, sight.clock());
+            return ask.followUp().get().neededIn(ledger) ? nextRun : 0;
+        }
         long heard = sight.clock() - micros(sight.asked().minus(ask.heardAt()));
         long fence = ledger.fence();
         if ((heard <= fence && fence <= sight.clock()) || (running && !terms.queue())) {
@@ -196,6 +234,8 @@ public final class Decision {
         RunInfo info = unfinished(ledger) && !ours
                 ? last.info().repeatedBy(terms.node(), by, last, clock)
                 : RunInfo.begun(terms.node(), by, ledger.owed() ? Reason.QUEUED : Reason.TRIGGER, clock);
+        int failedAttempts = Retry.accepted(ledger).map(Retry::attempt).orElse(0);
+        info = info.withAttempt(Math.max(info.attempt(), failedAttempts + 1));
         long fence = Math.max(clock, Math.max(last.fence() + 1, need));
         return new LastRun(fence, token, ours ? last.tries() : last.tries() + 1, info.after(last.info()));
     }

@@ -113,6 +113,15 @@ public record LockOperations(LockStores stores) {
                 status -> status.ledger().paused(status.ledger().pause().ended()));
     }
 
+    /** Sets a ledger field that belongs to no run. The newest write wins. */
+    public <T> Future<Changed> set(String indexer, LedgerField<T> field, T value) {
+        return change(indexer, status -> {
+            long previous =
+                    status.ledger().get(field).map(LedgerField.Tagged::fence).orElse(0L);
+            return status.ledger().with(field, Math.max(status.clock(), previous + 1), value);
+        });
+    }
+
     private Future<Changed> change(String indexer, Function<LockStatus, Ledger> wish) {
         return status(indexer).compose(status -> {
             for (Copy copy : status.copies().values()) {

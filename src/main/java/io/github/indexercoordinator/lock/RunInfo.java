@@ -155,6 +155,27 @@ public record RunInfo(
         return with(startedAt, how, why, at, counts ? failures.after(how, at, node, runId) : failures);
     }
 
+    /** Counts this run as a failure, whatever its outcome. */
+    RunInfo countedAsFailure(long at, String runId) {
+        return with(startedAt, outcome, detail, endedAt, failures.after("failed", at, node, runId));
+    }
+
+    RunInfo withAttempt(int number) {
+        return new RunInfo(
+                node,
+                trigger,
+                source,
+                reason,
+                number,
+                previousRun,
+                previousNode,
+                startedAt,
+                outcome,
+                detail,
+                endedAt,
+                failures);
+    }
+
     /** This run after the one before it. */
     RunInfo after(RunInfo last) {
         return with(startedAt, outcome, detail, endedAt, last.failures);

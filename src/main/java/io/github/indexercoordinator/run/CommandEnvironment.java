@@ -18,6 +18,7 @@ public final class CommandEnvironment {
                 "INDEXER_ID", indexer,
                 "INDEXER_RUN_ID", OwnerToken.runId(run.token()),
                 "INDEXER_FENCE", Long.toString(run.fence()),
+                "INDEXER_ATTEMPT", Integer.toString(run.info().attempt()),
                 "INDEXER_LOCK_KEY", lockKey,
                 "INDEXER_LOCK_OWNER", run.token(),
                 "INDEXER_TRIGGER_ID", run.info().trigger());

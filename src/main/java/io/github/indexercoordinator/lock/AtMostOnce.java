@@ -1,0 +1,69 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.LedgerField.Tagged;
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
+
+/**
+ * The rules of {@code onInterrupt: fail}. The write that grants a run also marks it, so every node treats the run the
+ * same way whatever its own configuration says. A marked run that loses its lock without completing is
+ * <em>abandoned</em>: it is settled as a failure instead of being repeated.
+ */
+public final class AtMostOnce {
+    /** Stored in ledgers and compared by {@link #lastFailureWasAbandoned}. */
+    private static final String ERROR = "interrupted and not repeated (onInterrupt: fail)";
+
+    /** The owner token of the marked run; empty once the mark is withdrawn. */
+    private static final LedgerField<String> MARK =
+            new LedgerField<>("once", token -> JsonObject.of("run", token), json -> json.getString("run", ""));
+
+    private AtMostOnce() {}
+
+    /** Whether the job is failing, and its latest failure is an abandoned run. */
+    public static boolean lastFailureWasAbandoned(Ledger ledger) {
+        return ledger.last().info().failures().error().equals(ERROR);
+    }
+
+    /** Marks the run that this ledger grants. */
+    static Ledger mark(Ledger granted) {
+        return granted.with(MARK, granted.fence(), granted.last().token());
+    }
+
+    /** Lets another node take the run. Only the token's owner may call this, if it never started the command. */
+    public static Ledger withdraw(Ledger ledger, String token) {
+        return unsettledMark(ledger)
+                .filter(mark -> mark.value().equals(token))
+                .map(mark -> ledger.with(MARK, mark.fence(), ""))
+                .orElse(ledger);
+    }
+
+    /** Counts an interrupted run as a failure at this time, in milliseconds since 1970. */
+    public static LastRun asFailure(LastRun ended, long at) {
+        RunInfo info = ended.info().countedAsFailure(at, OwnerToken.runId(ended.token()));
+        return new LastRun(ended.fence(), ended.token(), 0, info.because(ERROR));
+    }
+
+    /**
+     * Abandons a marked run whose lock has expired. Empty if there is none.
+     *
+     * @param token the caller's; a run with this token has not started yet
+     */
+    static Optional<Ledger> abandonExpired(Ledger ledger, Decision.Sight sight, String token) {
+        return unsettledMark(ledger)
+                .filter(mark -> !sight.indexerTaken() && !mark.value().equals(token))
+                .map(mark -> abandon(ledger, mark, sight.clock() / 1000));
+    }
+
+    private static Ledger abandon(Ledger ledger, Tagged<String> mark, long now) {
+        RunInfo info = ledger.last().info();
+        // The run may have completed during a store outage. The earliest possible end lets its late release win.
+        LastRun ended = new LastRun(mark.fence(), mark.value(), 0, info)
+                .ended(LastRun.INTERRUPTED, "", Math.max(info.startedAt(), info.endedAt() + 1));
+        return ledger.ended(asFailure(ended, now), /* completed= */ true);
+    }
+
+    private static Optional<Tagged<String>> unsettledMark(Ledger ledger) {
+        return ledger.get(MARK)
+                .filter(mark -> mark.fence() > ledger.settled() && !mark.value().isEmpty());
+    }
+}

@@ -1,0 +1,110 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A planned retry. It is stored in the write that releases the failed run, so any node can start it.
+ *
+ * @param fence the failed run's fencing token
+ * @param node where that run failed
+ * @param triggerId that run's trigger id, which the retry keeps; may be empty
+ * @param attempt that run's attempt number, which also counts repeats after interruptions
+ * @param number which entry of {@code retries} this is, starting at 1
+ * @param dueAt µs since 1970, by the stores' clock
+ * @param failingSince identifies the series of consecutive failures
+ * @param retriedFailures how many failures of that series were not final
+ */
+public record Retry(
+        long fence,
+        String node,
+        String triggerId,
+        int attempt,
+        int number,
+        long dueAt,
+        long failingSince,
+        int retriedFailures) {
+    private static final LedgerField<Retry> FIELD = new LedgerField<>("retry", Retry::toJson, Retry::fromJson);
+
+    /**
+     * Plans the retry of a run that has just failed. Empty if its retries are used up.
+     *
+     * @param ledger the ledger before the run is released
+     * @param now µs since 1970, by the stores' clock
+     */
+    public static Optional<Retry> plan(Ledger ledger, LastRun failed, List<Duration> delays, long now) {
+        int used = accepted(ledger).map(Retry::number).orElse(0);
+        if (used >= delays.size()) {
+            return Optional.empty();
+        }
+        // A failure is final after all if a new trigger replaced its retry. Otherwise a job that is triggered more
+        // often than it is retried would never be reported.
+        boolean replaced = used == 0 && outstanding(ledger).isPresent();
+        RunInfo info = failed.info();
+        return Optional.of(new Retry(
+                failed.fence(),
+                info.node(),
+                info.trigger(),
+                info.attempt(),
+                used + 1,
+                now + delays.get(used).toMillis() * 1000,
+                info.failures().since(),
+                countRetried(ledger) + (replaced ? 0 : 1)));
+    }
+
+    /** The retry of the last completed run, whether it is delayed, queued or running. Empty if the outcome is final. */
+    public static Optional<Retry> outstanding(Ledger ledger) {
+        return ofCurrentFailures(ledger).filter(retry -> retry.fence == ledger.settled());
+    }
+
+    /** The number of consecutive failures, counting a run and its retries as one once they have all failed. */
+    public static int finalFailures(Ledger ledger) {
+        return Math.max(0, ledger.last().info().failures().times() - countRetried(ledger));
+    }
+
+    /** The retry that the pending or current run carries out. */
+    static Optional<Retry> accepted(Ledger ledger) {
+        return outstanding(ledger).filter(retry -> FollowUp.retryOf(retry.fence).acceptedIn(ledger));
+    }
+
+    public Ledger storeIn(Ledger ledger) {
+        return ledger.with(FIELD, fence, this);
+    }
+
+    private static int countRetried(Ledger ledger) {
+        return ofCurrentFailures(ledger).map(Retry::retriedFailures).orElse(0);
+    }
+
+    private static Optional<Retry> ofCurrentFailures(Ledger ledger) {
+        RunInfo.Failures failures = ledger.last().info().failures();
+        return ledger.get(FIELD)
+                .map(LedgerField.Tagged::value)
+                .filter(retry -> failures.times() > 0 && retry.failingSince == failures.since());
+    }
+
+    private JsonObject toJson() {
+        return new JsonObject()
+                .put("failed", fence)
+                .put("node", node)
+                .put("trigger", triggerId)
+                .put("attempt", attempt)
+                .put("number", number)
+                .put("dueAt", dueAt)
+                .put("failingSince", failingSince)
+                .put("retried", retriedFailures);
+    }
+
+    private static Retry fromJson(JsonObject json) {
+        return new Retry(
+                json.getLong("failed"),
+                json.getString("node", ""),
+                json.getString("trigger", ""),
+                json.getInteger("attempt"),
+                json.getInteger("number"),
+                json.getLong("dueAt"),
+                json.getLong("failingSince"),
+                json.getInteger("retried"));
+    }
+}
