@@ -1,8 +1,12 @@
 package io.github.indexercoordinator.chaos;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
@@ -22,12 +26,13 @@ public final class Chaos {
     /** Plays it; the answer is what was wrong. */
     static List<String> play(ChaosOptions options) throws Exception {
         Random random = new Random(options.seed());
-        say("seed " + options.seed() + ", for " + options.time().toSeconds() + " s, locks: " + options.stores());
+        say("seed " + options.seed() + ", for " + options.time().toSeconds() + " s, stores: " + options.stores());
         try (Rig rig = new Rig(options)) {
             Runtime.getRuntime().addShutdownHook(new Thread(rig::close));
             rig.start();
             Triggers triggers = new Triggers(rig, random);
             Faults faults = new Faults(rig, random);
+            long from = System.currentTimeMillis() * 1000;
             long end = System.nanoTime() + options.time().toNanos();
             while (System.nanoTime() < end) {
                 triggers.maybe();
@@ -35,20 +40,45 @@ public final class Chaos {
                 Thread.sleep(50);
             }
             faults.healAll();
-            say("all faults are over; waiting for what is owed");
-            return report(new Verdicts(rig, triggers), faults);
+            say("faults: " + faults.summary());
+            say("triggers sent: " + triggers.asked() + "; accepted: "
+                    + triggers.accepted().size());
+            say("all faults are repaired; waiting for pending runs");
+            return report(rig, awaitPendingWork(rig, triggers, from));
         }
     }
 
-    private static List<String> report(Verdicts verdicts, Faults faults) throws Exception {
-        verdicts.settle(SETTLING);
-        List<String> wrong = verdicts.wrong();
-        say("faults: " + faults.summary());
-        say(verdicts.summary());
-        verdicts.logOfOwed().forEach(Chaos::say);
-        wrong.forEach(line -> say("WRONG: " + line));
-        say(wrong.isEmpty() ? "Nothing was wrong." : wrong.size() + " things were wrong.");
-        return wrong;
+    /** Returns what is still unfinished when the time limit expires. */
+    private static List<String> awaitPendingWork(Rig rig, Triggers triggers, long from) throws Exception {
+        long until = System.currentTimeMillis() * 1000;
+        long deadline = System.nanoTime() + SETTLING.toNanos();
+        while (true) {
+            Checker checker = rig.checker();
+            List<String> pending = new ArrayList<>(checker.lostTriggers(triggers.accepted()));
+            checker.missingFollowUp().ifPresent(pending::add);
+            pending.addAll(checker.lostSlots(from, until));
+            pending.addAll(rig.leftovers());
+            if (pending.isEmpty() || System.nanoTime() > deadline) {
+                return pending;
+            }
+            Thread.sleep(500);
+        }
+    }
+
+    private static List<String> report(Rig rig, List<String> unfinished) throws IOException {
+        Checker checker = rig.checker();
+        List<String> violations = new ArrayList<>(checker.unsafeRuns());
+        violations.addAll(unfinished);
+        checker.noProgress().ifPresent(violations::add);
+        say(checker.summary());
+        violations.forEach(line -> say("VIOLATION: " + line));
+        if (violations.isEmpty()) {
+            say("PASSED");
+        } else {
+            Path log = Files.write(Files.createTempFile(Path.of("target"), "chaos-", ".log"), checker.log());
+            say("FAILED; the nodes' logs are in " + log);
+        }
+        return violations;
     }
 
     static void say(String line) {

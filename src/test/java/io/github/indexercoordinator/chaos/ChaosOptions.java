@@ -17,6 +17,8 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
         EITHER,
         /** In Redis and in MySQL, and never without MySQL. */
         REQUIRED,
+        /** In MySQL alone. */
+        MYSQL,
         /** In three independent servers of Redis. */
         REDLOCK,
         /** In a Redis Cluster of six servers and in MySQL, and never without MySQL. */
@@ -27,14 +29,14 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
         }
     }
 
-    /** Reads {@code --for=SECONDS --nodes=N --stores=either|required|redlock|cluster --seed=N}. */
+    /** Reads {@code --for=SECONDS --nodes=N --stores=either|required|mysql|redlock|cluster --seed=N}. */
     static ChaosOptions of(String[] args) {
         Map<String, String> given = new TreeMap<>(Map.of(
                 "--for", "60", "--nodes", "3", "--stores", "required", "--seed", Long.toString(System.nanoTime())));
         for (String arg : args) {
             String[] parts = arg.split("=", 2);
             if (parts.length < 2 || !given.containsKey(parts[0])) {
-                throw new IllegalArgumentException("unknown option " + arg + "; there are " + given.keySet());
+                throw new IllegalArgumentException("unknown option " + arg + "; valid options: " + given.keySet());
             }
             given.put(parts[0], parts[1]);
         }

@@ -39,6 +39,19 @@ final class Faults {
                 new Kind("node frozen", this::node, this::freezeNode),
                 new Kind("node frozen", this::node, this::freezeNode),
                 new Kind("node stopped", this::node, this::stopNode),
+                new Kind("node reloaded", this::node, this::reloadNode),
+                new Kind("node reloaded", this::node, this::reloadNode)));
+        if (!rig.redis().isEmpty()) {
+            kinds.addAll(ofRedis());
+        }
+        rig.mariadb().ifPresent(mariadb -> kinds.addAll(ofMysql(mariadb)));
+        if (!rig.lines().isEmpty()) {
+            kinds.addAll(ofLines());
+        }
+    }
+
+    private List<Kind> ofRedis() {
+        return List.of(
                 new Kind("Redis killed", this::redis, this::killRedis),
                 new Kind("Redis frozen", this::redis, this::freezeRedis),
                 // Of several servers always the same one: what a majority has forgotten is forgotten.
@@ -46,11 +59,7 @@ final class Faults {
                 new Kind(
                         "Redis connections killed",
                         this::redis,
-                        target -> once(() -> ask(target, "CLIENT", "KILL", "TYPE", "normal")))));
-        rig.mariadb().ifPresent(mariadb -> kinds.addAll(ofMysql(mariadb)));
-        if (!rig.lines().isEmpty()) {
-            kinds.addAll(ofLines());
-        }
+                        target -> once(() -> ask(target, "CLIENT", "KILL", "TYPE", "normal"))));
     }
 
     private List<Kind> ofMysql(MariadbProcess mariadb) {
@@ -69,13 +78,13 @@ final class Faults {
     private List<Kind> ofLines() {
         return List.of(
                 new Kind(
-                        "line reset",
+                        "connection reset",
                         this::line,
                         target -> once(() -> proxy(target).reset())),
                 new Kind("requests lost", this::line, target -> lose(target, FaultProxy::dropRequests)),
                 new Kind("replies lost", this::line, target -> lose(target, FaultProxy::dropReplies)),
                 new Kind("replies lost", this::line, target -> lose(target, FaultProxy::dropReplies)),
-                new Kind("requests held", this::line, target -> lose(target, FaultProxy::holdRequests)));
+                new Kind("requests delayed", this::line, target -> lose(target, FaultProxy::holdRequests)));
     }
 
     /** A kind of fault: what it may meet, and how; the answer mends it. */
@@ -180,6 +189,10 @@ final class Faults {
             }
             rig.startNode(name);
         };
+    }
+
+    private Step reloadNode(String name) throws Exception {
+        return once(() -> rig.reload(name));
     }
 
     private Step freezeNode(String name) throws Exception {

@@ -7,10 +7,13 @@ import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.NodeProcess;
 import io.github.indexercoordinator.testing.RedisCluster;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Signal;
 import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,8 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes and the servers that keep their locks as processes, and between each node and each server a line that can be broken. */
 final class Rig implements AutoCloseable {
-    static final List<String> INDEXERS = List.of("price", "stock", "search", "grid");
+    static final int MAX_RUNS = 2;
     private static final String DATABASE = "chaos";
+    private static final String HELD_ROWS = """
+            SELECT COUNT(*) FROM indexer_lock
+            WHERE name LIKE '%%indexer_lock:%s' AND owner <> '' AND expires_at > UNIX_TIMESTAMP(NOW(6)) * 1000000""";
 
     private final ChaosOptions options;
     private final Path folder;
@@ -41,6 +47,7 @@ final class Rig implements AutoCloseable {
     private final Map<String, FaultProxy> lines = new TreeMap<>();
 
     private final Map<String, NodeProcess> nodes = new LinkedHashMap<>();
+    private int reloads;
     private boolean closed;
 
     Rig(ChaosOptions options) throws IOException {
@@ -49,7 +56,12 @@ final class Rig implements AutoCloseable {
         cluster = options.stores() == Stores.CLUSTER ? Optional.of(new RedisCluster()) : Optional.empty();
         redis = cluster.map(RedisCluster::servers)
                 .orElseGet(() -> Stream.generate(() -> new RedisProcess())
-                        .limit(options.stores() == Stores.REDLOCK ? 3 : 1)
+                        .limit(
+                                switch (options.stores()) {
+                                    case MYSQL -> 0;
+                                    case REDLOCK -> 3;
+                                    default -> 1;
+                                })
                         .toList());
         mariadb = options.stores().mysql() ? Optional.of(new MariadbProcess()) : Optional.empty();
     }
@@ -124,24 +136,32 @@ final class Rig implements AutoCloseable {
         }
     }
 
+    /** Changes a setting of every job and sends SIGHUP. Fails if the node is still starting, as the signal would kill it. */
+    void reload(String name) throws IOException {
+        new Socket(InetAddress.getLoopbackAddress(), node(name).port()).close();
+        reloads++;
+        Path file = folder.resolve(name + ".yaml");
+        Files.writeString(
+                file, Files.readString(file).replaceFirst("timeout: \\d+s", "timeout: " + (60 + reloads) + "s"));
+        Signal.send("HUP", node(name).process().pid());
+    }
+
     private String settings(String node) {
-        StringBuilder indexers = new StringBuilder();
-        for (String indexer : INDEXERS) {
-            String more = indexer.equals("grid") ? "whenBusy: queue" : "group: catalog";
-            indexers.append("  ").append(indexer).append(": { ").append(more).append(" }\n");
-        }
+        String indexers = Job.ALL.stream().map(Job::yaml).collect(Collectors.joining());
         return """
+                maxRuns: %d
                 redis: { topology: %s, uris: %s, commandTimeout: 500ms }
                 %s
                 lock: { ttl: 4s, heartbeat: 1s, killGrace: 500ms, minInterval: 0s }
-                defaults: { command: [bash, "%s", "%s"], directory: /tmp, timeout: 1m }
+                defaults: { command: [bash, "%s", "%s"], directory: /tmp, timeout: 60s }
                 indexers:
-                %s""".formatted(topology(), redisUris(node), mysql(node), work(), folder, indexers);
+                %s""".formatted(MAX_RUNS, topology(), redisUris(node), mysql(node), work(), folder, indexers);
     }
 
     private String topology() {
         return switch (options.stores()) {
             case EITHER, REQUIRED -> "standalone";
+            case MYSQL -> "none";
             case REDLOCK -> "redlock";
             case CLUSTER -> "cluster";
         };
@@ -167,14 +187,47 @@ final class Rig implements AutoCloseable {
         return folder.resolve("work.sh");
     }
 
-    /** What the commands of an indexer have written down. */
-    List<String> written(String indexer) throws IOException {
-        Path file = folder.resolve("work." + indexer);
-        return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    /** A checker for everything that has been recorded so far. */
+    Checker checker() throws IOException {
+        List<RunSeen> runs = new ArrayList<>();
+        for (Job job : Job.ALL) {
+            Path file = folder.resolve("work." + job.id());
+            if (Files.exists(file)) {
+                String text = Files.readString(file);
+                String completeLines = text.substring(0, text.lastIndexOf('\n') + 1);
+                runs.addAll(RunSeen.read(job, completeLines.lines().toList()));
+            }
+        }
+        runs.sort(Comparator.comparingLong(RunSeen::start));
+        return new Checker(runs, logged().stream().sorted().toList());
     }
 
-    /** Every line that a node has logged. */
-    List<String> logged() throws IOException {
+    /** The job and group locks in every store, and the job processes, that exist now. */
+    List<String> leftovers() throws Exception {
+        List<String> found = new ArrayList<>();
+        List<String> locks = Stream.concat(Job.ALL.stream().map(Job::id), Stream.of("group.catalog"))
+                .toList();
+        for (RedisProcess server : redis) {
+            for (String lock : locks) {
+                if (!server.ask("KEYS", "*indexer_lock:" + lock).equals("[]")) {
+                    found.add("lock left in Redis: " + lock);
+                }
+            }
+        }
+        if (mariadb.isPresent()) {
+            try (MysqlProbe probe = probe()) {
+                for (String lock : locks) {
+                    if (!probe.tell(HELD_ROWS.formatted(lock)).equals("0")) {
+                        found.add("lock left in MySQL: " + lock);
+                    }
+                }
+            }
+        }
+        Traces.of(work().toString()).forEach(process -> found.add("process left: " + process.pid()));
+        return found;
+    }
+
+    private List<String> logged() throws IOException {
         List<String> logged = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path log :

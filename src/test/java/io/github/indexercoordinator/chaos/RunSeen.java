@@ -6,33 +6,56 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run as its command has written it down; times in microseconds of the host's wall clock.
+ * One run as its command recorded it. Times are microseconds of the host's wall clock.
  *
- * @param last its last sign of life
- * @param ended whether it came to its end
+ * @param process the node and its process id, {@code web1:812}
+ * @param last the time of its last line
+ * @param state the first word of its last line
  */
-record RunSeen(String indexer, String id, long fence, String triggerId, long start, long last, boolean ended) {
-    /** The runs of an indexer, in the order of their starts, from lines {@code KIND RUN FENCE TIME TRIGGER}. */
-    static List<RunSeen> read(String indexer, List<String> lines) {
+record RunSeen(
+        Job job,
+        String id,
+        long fence,
+        String triggerId,
+        int attempt,
+        String process,
+        long start,
+        long last,
+        String state) {
+    /** Reads a job's runs, in order of their starts, from lines {@code STATE RUN FENCE TIME TRIGGER ATTEMPT NODE:PID}. */
+    static List<RunSeen> read(Job job, List<String> lines) {
         Map<String, RunSeen> runs = new LinkedHashMap<>();
         for (String line : lines) {
             String[] words = line.split(" ", -1);
             long time = Long.parseLong(words[3].replace(".", "").replace(",", ""));
-            RunSeen now = new RunSeen(
-                    indexer, words[1], Long.parseLong(words[2]), words[4], time, time, words[0].equals("end"));
-            runs.merge(words[1], now, RunSeen::later);
+            RunSeen run = new RunSeen(
+                    job,
+                    words[1],
+                    Long.parseLong(words[2]),
+                    words[4],
+                    Integer.parseInt(words[5]),
+                    words[6],
+                    time,
+                    time,
+                    words[0]);
+            runs.merge(run.id, run, RunSeen::continued);
         }
         return new ArrayList<>(runs.values());
     }
 
-    private static RunSeen later(RunSeen before, RunSeen now) {
-        return new RunSeen(
-                before.indexer, before.id, before.fence, before.triggerId, before.start, now.last, now.ended);
+    private RunSeen continued(RunSeen later) {
+        return new RunSeen(job, id, fence, triggerId, attempt, process, start, later.last, later.state);
     }
 
-    @Override
-    public String toString() {
-        return indexer + " run " + id + " fence " + fence + " from " + start + " to " + last
-                + (ended ? ", ended" : ", cut short");
+    boolean succeeded() {
+        return state.equals("end");
+    }
+
+    boolean completed() {
+        return succeeded() || state.equals("fail");
+    }
+
+    boolean activeAt(long time) {
+        return start <= time && time < last;
     }
 }

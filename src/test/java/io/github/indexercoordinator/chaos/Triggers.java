@@ -28,24 +28,27 @@ final class Triggers {
      *
      * @param at before it was asked, in microseconds of the wall clock
      */
-    record Accepted(String indexer, String id, long at) {}
+    record Accepted(Job job, String id, long at) {}
 
-    void maybe() {
+    void maybe() throws IOException {
         if (System.nanoTime() < next) {
             return;
         }
         next = System.nanoTime() + (MILLIS_BETWEEN / 2 + random.nextInt(MILLIS_BETWEEN)) * 1_000_000L;
         String node = rig.names().get(random.nextInt(rig.names().size()));
-        String indexer = Rig.INDEXERS.get(random.nextInt(Rig.INDEXERS.size()));
+        Job job = Job.TRIGGERED.get(random.nextInt(Job.TRIGGERED.size()));
+        if (job == Job.IMPORT && rig.checker().missingFollowUp().isPresent()) {
+            return; // A new run would hide a lost retry or follow-up.
+        }
         asked++;
-        ask(node, indexer, "t-" + asked);
+        ask(node, job, "t-" + asked);
     }
 
-    private void ask(String node, String indexer, String id) {
+    private void ask(String node, Job job, String id) {
         long at = System.currentTimeMillis() * 1000;
         try {
             HttpURLConnection request = (HttpURLConnection)
-                    URI.create("http://127.0.0.1:" + rig.node(node).port() + "/api/triggers/" + indexer)
+                    URI.create("http://127.0.0.1:" + rig.node(node).port() + "/api/triggers/" + job.id())
                             .toURL()
                             .openConnection();
             request.setRequestMethod("POST");
@@ -55,7 +58,7 @@ final class Triggers {
             request.setRequestProperty("Content-Type", "application/json");
             request.getOutputStream().write(("{\"id\":\"" + id + "\"}").getBytes(StandardCharsets.UTF_8));
             if (request.getResponseCode() == HttpURLConnection.HTTP_ACCEPTED) {
-                accepted.add(new Accepted(indexer, id, at));
+                accepted.add(new Accepted(job, id, at));
             }
         } catch (IOException frozenOrGone) {
             // Whoever got no yes has no promise.

@@ -1,0 +1,165 @@
+package io.github.indexercoordinator.chaos;
+
+import io.github.indexercoordinator.chaos.Triggers.Accepted;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds violated guarantees in what the commands recorded. The nodes' logs only excuse work that a node has visibly
+ * refused or given up.
+ *
+ * @param runs of all jobs, in order of their starts
+ */
+record Checker(List<RunSeen> runs, List<String> log) {
+    private static final long MINUTE = 60_000_000;
+    private static final Pattern REFUSED = skipped("unavailable|draining|given-up|not-eligible");
+    private static final Pattern HELD = skipped("held");
+
+    private static Pattern skipped(String reasons) {
+        return Pattern.compile("msg=skipped .*triggerId=(\\S+) .*reason=(" + reasons + ")\\b");
+    }
+
+    /** Violations that no later run can repair. */
+    List<String> unsafeRuns() {
+        List<String> found = new ArrayList<>();
+        for (int i = 0; i < runs.size(); i++) {
+            RunSeen run = runs.get(i);
+            List<RunSeen> earlier = runs.subList(0, i);
+            for (RunSeen other : earlier) {
+                conflict(other, run).ifPresent(what -> found.add(what + ": " + other + " and " + run));
+            }
+            long concurrent = earlier.stream()
+                    .filter(other -> other.process().equals(run.process()) && other.activeAt(run.start()))
+                    .count();
+            if (concurrent >= Rig.MAX_RUNS) {
+                found.add("maxRuns exceeded: " + run);
+            }
+            if (run.job() == Job.BACKUP && !run.process().startsWith("web1:")) {
+                found.add("ran on the wrong node: " + run);
+            }
+        }
+        long followUps = runsOf(Job.REPORT).filter(run -> run.attempt() == 1).count();
+        if (followUps > runsOf(Job.IMPORT).filter(RunSeen::succeeded).count()) {
+            found.add("more follow-ups than successes: " + followUps);
+        }
+        return found;
+    }
+
+    private static Optional<String> conflict(RunSeen first, RunSeen second) {
+        boolean sameJob = first.job() == second.job();
+        boolean sameGroup = Job.GROUPED.contains(first.job()) && Job.GROUPED.contains(second.job());
+        if ((sameJob || sameGroup) && first.activeAt(second.start())) {
+            return Optional.of("overlap");
+        }
+        if (sameJob && second.fence() <= first.fence()) {
+            return Optional.of("fencing token did not increase");
+        }
+        if (sameJob && first.job() == Job.MAIL && first.triggerId().equals(second.triggerId())) {
+            return Optional.of("repeated despite onInterrupt: fail");
+        }
+        return Optional.empty();
+    }
+
+    /** Accepted triggers that were neither refused later nor answered by a run. */
+    List<String> lostTriggers(List<Accepted> accepted) {
+        Set<String> refused = triggerIds(REFUSED);
+        Set<String> held = triggerIds(HELD);
+        return accepted.stream()
+                .filter(trigger -> !refused.contains(trigger.id()))
+                .filter(trigger -> runsOf(trigger.job()).noneMatch(run -> answers(run, trigger)))
+                .filter(trigger -> !(held.contains(trigger.id()) && skippedDuringRelease(trigger)))
+                .filter(trigger -> !givenUpSince(trigger.job(), trigger.at()))
+                .map(trigger -> "accepted but never run: " + trigger)
+                .toList();
+    }
+
+    private static boolean answers(RunSeen run, Accepted trigger) {
+        long decisive = trigger.job().queues() ? run.start() : run.last();
+        return decisive > trigger.at() && (run.completed() || run.job() == Job.MAIL);
+    }
+
+    /** With whenBusy: skip, a finished run covers triggers until its lock is released, which a fault can delay. */
+    private boolean skippedDuringRelease(Accepted trigger) {
+        return !trigger.job().queues()
+                && newest(runsOf(trigger.job()).filter(run -> run.start() < trigger.at()))
+                        .filter(RunSeen::completed)
+                        .isPresent();
+    }
+
+    /** The retry or dependent run that the newest import still needs. */
+    Optional<String> missingFollowUp() {
+        return newest(runsOf(Job.IMPORT))
+                .filter(run -> !givenUpSince(Job.IMPORT, run.start()))
+                .flatMap(this::missingAfter);
+    }
+
+    private Optional<String> missingAfter(RunSeen run) {
+        if (!run.succeeded()) {
+            return Optional.of("never retried: " + run);
+        }
+        boolean followed = runsOf(Job.REPORT).anyMatch(report -> report.start() > run.last() && report.completed());
+        return followed || givenUpSince(Job.REPORT, run.last())
+                ? Optional.empty()
+                : Optional.of("no dependent run after: " + run);
+    }
+
+    /** Minutes between two times in which the scheduled job neither ran nor was caught up. */
+    List<String> lostSlots(long from, long until) {
+        List<String> found = new ArrayList<>();
+        for (long minute = from / MINUTE + 1; minute <= until / MINUTE; minute++) {
+            long slot = minute * MINUTE;
+            if (runsOf(Job.TICK).noneMatch(run -> run.last() >= slot && run.start() < slot + MINUTE)) {
+                found.add("slot never run: " + Instant.ofEpochMilli(slot / 1000));
+            }
+        }
+        return found;
+    }
+
+    /** A fleet that refuses every trigger violates nothing else, and must not pass. */
+    Optional<String> noProgress() {
+        return runs.stream().anyMatch(run -> run.completed() && Job.TRIGGERED.contains(run.job()))
+                ? Optional.empty()
+                : Optional.of("no triggered run completed");
+    }
+
+    String summary() {
+        String perJob = Job.ALL.stream()
+                .map(job -> job.id() + " " + runsOf(job).count())
+                .collect(Collectors.joining(", "));
+        long interrupted = runs.stream().filter(run -> !run.completed()).count();
+        return "runs: %d (%s); interrupted: %d; triggers refused: %d"
+                .formatted(runs.size(), perJob, interrupted, triggerIds(REFUSED).size());
+    }
+
+    private Stream<RunSeen> runsOf(Job job) {
+        return runs.stream().filter(run -> run.job() == job);
+    }
+
+    private static Optional<RunSeen> newest(Stream<RunSeen> some) {
+        return some.max(Comparator.comparingLong(RunSeen::start));
+    }
+
+    /** Compares times, because the log names only the newest of the triggers that a run stood for. */
+    private boolean givenUpSince(Job job, long time) {
+        String since = "ts=" + Instant.ofEpochMilli(time / 1000);
+        return log.stream()
+                .filter(line -> line.contains(" reason=given-up") || line.contains(" abandoned=true"))
+                .anyMatch(line -> line.contains(" indexer=" + job.id() + " ") && line.compareTo(since) > 0);
+    }
+
+    private Set<String> triggerIds(Pattern answer) {
+        return log.stream()
+                .map(answer::matcher)
+                .filter(Matcher::find)
+                .map(matcher -> matcher.group(1))
+                .collect(Collectors.toSet());
+    }
+}
