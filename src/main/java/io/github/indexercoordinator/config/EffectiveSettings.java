@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +20,9 @@ public final class EffectiveSettings {
      * One key's value.
      *
      * @param text the value as its type prints it, without passwords
-     * @param hashed whether it is part of the configuration hash
+     * @param hashed what it contributes to the configuration hash, if anything
      */
-    record Setting(Object value, String text, boolean hashed) {}
+    record Setting(Object value, String text, Optional<String> hashed) {}
 
     EffectiveSettings(String source, Map<String, Setting> byPath) {
         this.source = source;
@@ -40,11 +41,7 @@ public final class EffectiveSettings {
     /** The values that must be the same on every node, by path. Commands may contain secrets. */
     public Map<String, String> shared() {
         Map<String, String> shared = new TreeMap<>();
-        byPath.forEach((path, setting) -> {
-            if (setting.hashed()) {
-                shared.put(path, setting.text());
-            }
-        });
+        byPath.forEach((path, setting) -> setting.hashed().ifPresent(text -> shared.put(path, text)));
         return shared;
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
  * What an installation of Magento says of itself.
  *
  * @param settings the file in which it says so
- * @param database empty: none that is reached over TCP
+ * @param database empty if its settings are incomplete
  * @param tablePrefix may be empty
  * @param redis what it uses Redis for
  * @param command how its command line is started from its folder
@@ -30,9 +30,13 @@ public record Installation(
     /**
      * Its MySQL.
      *
-     * @param host may hold a port
+     * @param host a host with an optional port, or the path of a Unix socket
      */
-    public record Database(String host, String name, String user, Secret password) {}
+    public record Database(String host, String name, String user, Secret password) {
+        boolean usesSocket() {
+            return host.startsWith("/");
+        }
+    }
 
     /** That it keeps something, {@code sessions}, in a database of Redis. */
     public record RedisUse(String what, String host, int port, int database) {}

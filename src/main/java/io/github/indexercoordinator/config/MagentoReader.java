@@ -124,14 +124,29 @@ final class MagentoReader {
 
     private void database(Installation.Database database, Place place) {
         if (!values.has(Schema.MYSQL_URI.path())) {
-            String uri = "mysql://" + encoded(database.user()) + "@" + database.host() + "/" + encoded(database.name());
-            put(Schema.MYSQL_URI.path(), text(place, uri));
+            put(Schema.MYSQL_URI.path(), text(place, uri(database)));
+            if (database.usesSocket()) {
+                // Version 0.1 ignores such a database, and must compute the same hash during a rolling upgrade.
+                values.hashAsDefault(Schema.MYSQL_URI);
+                if (!values.has(Schema.MYSQL_TABLE.path())) {
+                    values.hashAsDefault(Schema.MYSQL_TABLE);
+                }
+            }
             if (!values.has(Schema.MYSQL_PASSWORD_FILE.path())) {
                 put(
                         Schema.MYSQL_PASSWORD.path(),
                         text(place, database.password().value()));
             }
         }
+    }
+
+    private static String uri(Installation.Database database) {
+        String login = "mysql://" + encoded(database.user()) + "@";
+        String name = "/" + encoded(database.name());
+        return database.usesSocket()
+                ? login + "localhost" + name + "?socket="
+                        + encoded(database.host()).replace("%2F", "/")
+                : login + database.host() + name;
     }
 
     private static String encoded(String text) {

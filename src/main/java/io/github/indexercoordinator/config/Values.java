@@ -1,6 +1,9 @@
 package io.github.indexercoordinator.config;
 
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -9,6 +12,7 @@ final class Values {
     private final Document document;
     private final Faults faults;
     private final Map<String, EffectiveSettings.Setting> settings = new TreeMap<>();
+    private final Set<String> hashedAsDefault = new HashSet<>();
 
     Values(Document document, Faults faults) {
         this.document = document;
@@ -29,6 +33,11 @@ final class Values {
         String path = key.of(indexer);
         // What only this node has found must not make its configuration another one than that of others.
         return get(key, path, inherited, document.found().contains(indexer));
+    }
+
+    /** Makes the configuration hash use a key's default instead of its value. */
+    void hashAsDefault(Key<?> key) {
+        hashedAsDefault.add(key.path());
     }
 
     boolean has(String path) {
@@ -58,7 +67,10 @@ final class Values {
     private <T> T get(Key<T> key, String path, T otherwise, boolean discovered) {
         T value = read(key, path, otherwise);
         boolean hashed = key.isHashed(value) && !discovered && !document.found().contains(path);
-        settings.put(path, new EffectiveSettings.Setting(value, key.type().show(value), hashed));
+        Optional<String> hashedText = hashed
+                ? Optional.of(key.type().show(hashedAsDefault.contains(path) ? otherwise : value))
+                : Optional.empty();
+        settings.put(path, new EffectiveSettings.Setting(value, key.type().show(value), hashedText));
         return value;
     }
 

@@ -59,23 +59,25 @@ final class EnvPhp {
         return text("db/table_prefix").orElse("");
     }
 
-    /** The database, if all of it is known and it is reached over TCP. */
+    /** The database, if all of it is known. */
     Optional<Database> database() {
-        Optional<String> host = text(CONNECTION + "host").filter(it -> !it.isEmpty());
+        Optional<String> host = text(CONNECTION + "unix_socket")
+                .filter(it -> !it.isEmpty())
+                .or(() -> text(CONNECTION + "host"))
+                .filter(it -> !it.isEmpty());
         Optional<String> name = text(CONNECTION + "dbname").filter(it -> !it.isEmpty());
         Optional<String> user = text(CONNECTION + "username").filter(it -> !it.isEmpty());
         if (host.isEmpty() || name.isEmpty() || user.isEmpty() || unknown("host", "dbname", "username", "password")) {
             return Optional.empty();
         }
-        if (host.get().contains("/")
-                || !text(CONNECTION + "unix_socket").orElse("").isEmpty()) {
-            warnings.add(
-                    "app/etc/env.php: " + CONNECTION + "host is reached through a socket file, which no lock can be"
-                            + " kept through; write mysql.uri with the server's address, or do without a lock store on MySQL");
+        String server = host.get().replaceFirst("^localhost:/", "/");
+        if (server.indexOf('/') > 0) {
+            warnings.add("app/etc/env.php: the database socket " + server
+                    + " is not an absolute path; set mysql.uri to use MySQL as a lock store");
             return Optional.empty();
         }
         Secret password = new Secret(text(CONNECTION + "password").orElse(""));
-        return Optional.of(new Database(withPort(host.get()), name.get(), user.get(), password));
+        return Optional.of(new Database(withPort(server), name.get(), user.get(), password));
     }
 
     private boolean unknown(String... names) {
@@ -84,7 +86,7 @@ final class EnvPhp {
 
     private String withPort(String host) {
         String port = text(CONNECTION + "port").orElse("");
-        return host.contains(":") || port.isEmpty() ? host : host + ":" + port;
+        return host.startsWith("/") || host.contains(":") || port.isEmpty() ? host : host + ":" + port;
     }
 
     /** Whether there are options of TLS or others that we do not take over. */

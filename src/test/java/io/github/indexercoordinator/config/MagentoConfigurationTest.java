@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -24,13 +25,14 @@ final class MagentoConfigurationTest {
     Path folder;
 
     private Map<String, Optional<String>> found = new LinkedHashMap<>(Map.of("price", Optional.of("catalog")));
+    private String host = "db1:3307";
     private List<RedisUse> redis = List.of();
     private List<String> program = List.of("bin/magento");
 
     private Installation read(Path root, boolean discover) {
         return new Installation(
                 root.resolve("app/etc/env.php"),
-                Optional.of(new Database("db1:3307", "the shop", "ma@gento", new Secret("s3:c/ret"))),
+                Optional.of(new Database(host, "the shop", "ma@gento", new Secret("s3:c/ret"))),
                 "m2_",
                 redis,
                 program,
@@ -57,6 +59,16 @@ final class MagentoConfigurationTest {
         assertEquals(List.of("price", "search"), configuration.reindexes("price"));
         assertEquals(List.of("mind this"), configuration.warnings());
         assertFalse(configuration.toString().contains("s3:c"), configuration::toString);
+    }
+
+    @Test
+    void socketDatabaseIsUsedWithoutChangingTheHash() {
+        host = "/run/my sql/db.sock";
+        Configuration configuration = load().of(ROOT);
+        assertThat(configuration.mysql().orElseThrow().uri())
+                .isEqualTo("mysql://ma%40gento@localhost/the%20shop?socket=/run/my%20sql/db.sock");
+        assertThat(configuration.hash())
+                .isEqualTo(load().of(ROOT + "mysql: { uri: '' }").hash());
     }
 
     @Test

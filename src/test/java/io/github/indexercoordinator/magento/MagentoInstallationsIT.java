@@ -185,14 +185,14 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void aSocketFileIsNoPlaceForLocks() throws Exception {
+    void aSocketPathIsTheDatabaseHost() throws Exception {
         tree.write("app/etc/env.php", """
                 <?php return ['db' => ['connection' => ['default' => [
                     'host' => '/run/mysqld.sock', 'dbname' => 'd', 'username' => 'u', 'password' => 's3cret']]]];
                 """);
         Installation read = read(false);
-        assertEquals(Optional.empty(), read.database());
-        assertTrue(read.warnings().get(0).contains("socket file"), read.warnings()::toString);
+        assertEquals("/run/mysqld.sock", read.database().orElseThrow().host());
+        assertEquals(List.of(), read.warnings());
     }
 
     @Test
