@@ -3,9 +3,8 @@ package io.github.indexercoordinator;
 import io.github.indexercoordinator.cli.CommandLines;
 import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.cli.StatusText;
-import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardLauncher;
@@ -15,9 +14,7 @@ import io.github.indexercoordinator.metrics.NodeRegistry;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.SystemBootClock;
-import java.nio.file.Path;
 import java.time.Clock;
-import org.jspecify.annotations.Nullable;
 
 /** The whole of {@code java -jar}. */
 public final class Main {
@@ -26,23 +23,17 @@ public final class Main {
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
         BootClock clock = SystemBootClock.ofThisHost();
+        ConfigurationSource source = ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess());
         System.exit(CommandLines.create(
-                        file -> load(MagentoInstallations.ofProcess(), file),
-                        node(clock),
-                        new HostParts(clock, System.getenv(), () -> launcher(clock)))
+                        source, node(clock, source), new HostParts(clock, System.getenv(), () -> launcher(clock)))
                 .execute(args));
     }
 
-    private static Configuration load(MagentoInstallations installations, @Nullable Path file)
-            throws ConfigurationException {
-        return ConfigurationLoader.ofProcess(installations).load(file);
-    }
-
-    private static ForegroundNode node(BootClock clock) {
+    private static ForegroundNode node(BootClock clock, ConfigurationSource source) {
         return new ForegroundNode(
                 () -> new HostResources(
                         clock, Clock.systemUTC(), launcher(clock), NodeRegistry.ofThisProcess(), StatusText::read),
-                file -> load(MagentoInstallations.ofProcess(), file));
+                source);
     }
 
     private static CommandLauncher launcher(BootClock clock) throws CommandStartException {

@@ -35,6 +35,7 @@ public final class CommandLines {
                 .addSubcommand(new ResumeCommand(root))
                 .addSubcommand(new ReleaseCommand(root))
                 .addSubcommand(new DoctorCommand(root))
+                .addSubcommand(new ConfigCommand(root))
                 .addSubcommand(new MagentoCommand(root))
                 .addSubcommand(new CommandLine.HelpCommand())
                 .setParameterExceptionHandler(new UsageReport())

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.log.LogSetup;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -63,10 +64,14 @@ final class CoordinatorCommand {
     }
 
     Configuration configuration() throws ConfigurationException {
+        return configuration(Purpose.CLIENT);
+    }
+
+    Configuration configuration(Purpose purpose) throws ConfigurationException {
         if (verbose) {
             LogSetup.tellOfConnections();
         }
-        Configuration configuration = source.load(file);
+        Configuration configuration = source.load(file, purpose);
         read = configuration.file();
         return configuration;
     }

@@ -27,10 +27,14 @@ final class CommandTypes {
     }
 
     private static List<String> command(Given given) throws UnfitException {
+        if (given instanceof Given.Scalar program && program.text().matches("[\\p{L}\\w./{}+@:-]+")) {
+            return List.of(program.text());
+        }
         if (!(given instanceof Given.Items list)
                 || list.items().isEmpty()
                 || list.items().get(0).isEmpty()) {
-            throw new UnfitException("must be a list of a program and its arguments, such as [bin/magento, --version]");
+            throw new UnfitException("must be a list of a program and its arguments, such as [bin/magento, --version];"
+                    + " for a shell line, write [sh, -c, 'LINE']");
         }
         for (String item : list.items()) {
             Types.refuseNul(item);
@@ -40,7 +44,7 @@ final class CommandTypes {
 
     private static Map<String, String> variables(Given given) throws UnfitException {
         if (!(given instanceof Given.Entries map)) {
-            throw new UnfitException("must be a map of names and texts, such as { NAME: value }");
+            throw new UnfitException("must be a map of names and values, such as { NAME: value }");
         }
         for (Map.Entry<String, String> entry : map.entries().entrySet()) {
             checkVariable(entry.getKey());
@@ -56,7 +60,7 @@ final class CommandTypes {
     private static void checkPath(String path) throws UnfitException {
         Matcher bare = BARE_REFERENCE.matcher(path);
         if (bare.find()) {
-            throw new UnfitException("PATH holds " + bare.group() + " as it stands; write ${" + bare.group(1) + "}");
+            throw new UnfitException(bare.group() + " is not expanded in PATH; write ${" + bare.group(1) + "}");
         }
     }
 
@@ -65,7 +69,7 @@ final class CommandTypes {
             throw new UnfitException(Types.quote(name) + " cannot be the name of an environment variable");
         }
         if (name.startsWith("INDEXER_") || name.startsWith("COORDINATOR_")) {
-            throw new UnfitException(name + " is the coordinator's own: it sets INDEXER_* and hides COORDINATOR_*");
+            throw new UnfitException(name + " is reserved: the node sets INDEXER_* and removes COORDINATOR_*");
         }
     }
 }

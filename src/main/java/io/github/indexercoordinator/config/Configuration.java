@@ -41,6 +41,7 @@ public record Configuration(
         String hash,
         List<String> warnings,
         int maxRuns,
+        NotifySettings notifications,
         EffectiveSettings settings) {
     /** A configuration without a limit on concurrent runs. */
     public Configuration(
@@ -80,6 +81,7 @@ public record Configuration(
                 hash,
                 warnings,
                 0,
+                NotifySettings.DEFAULT,
                 EffectiveSettings.NONE);
     }
 

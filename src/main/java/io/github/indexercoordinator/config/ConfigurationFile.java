@@ -2,7 +2,6 @@ package io.github.indexercoordinator.config;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -41,7 +40,7 @@ record ConfigurationFile(Path path, String text) {
     }
 
     private static ConfigurationException nowhere(List<Path> places) {
-        return fault("no configuration file; name one by -c FILE or $" + Variables.FILE + ", or write one of "
+        return fault("no configuration file; pass -c FILE, set $" + Variables.FILE + ", or create one of "
                 + places.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
 
@@ -51,17 +50,23 @@ record ConfigurationFile(Path path, String text) {
             if (bytes.length > Limits.CONFIGURATION_BYTES) {
                 throw fault(path + ": is larger than 1 MiB; is it a configuration file?");
             }
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-            return new ConfigurationFile(path, text);
-        } catch (CharacterCodingException e) {
-            throw fault(path + ": is not text in UTF-8");
+            return new ConfigurationFile(path, decode(path, bytes));
         } catch (AccessDeniedException e) {
             throw fault(path + ": " + FileContent.reason(path) + whoCan(path));
         } catch (IOException e) {
             throw fault(path + ": " + FileContent.reason(path));
+        }
+    }
+
+    private static String decode(Path path, byte[] bytes) throws ConfigurationException {
+        try {
+            return FileContent.decode(bytes);
+        } catch (CharacterCodingException e) {
+            long validLines = new String(bytes, StandardCharsets.UTF_8)
+                    .lines()
+                    .takeWhile(line -> line.indexOf(0xFFFD) < 0)
+                    .count();
+            throw fault(path + ":" + (validLines + 1) + ": is not valid UTF-8; save the file as UTF-8");
         }
     }
 

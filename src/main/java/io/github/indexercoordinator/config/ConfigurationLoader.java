@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the configuration, reads it with the environment laid over it, and checks all of it. Blocks on files. */
-public final class ConfigurationLoader {
+public final class ConfigurationLoader implements ConfigurationSource {
     private static final Path OF_SYSTEM = Path.of("/etc/indexer-coordinator/coordinator.yaml");
 
     private final Map<String, String> environment;
@@ -29,7 +29,7 @@ public final class ConfigurationLoader {
     public ConfigurationLoader(
             Map<String, String> environment, Path workingDirectory, List<Path> elsewhere, Supplier<String> hostName) {
         this(environment, workingDirectory, elsewhere, hostName, (root, discover) -> {
-            throw new InstallationException("nobody here can read an installation");
+            throw new InstallationException("this loader was created without Magento support");
         });
     }
 
@@ -60,8 +60,14 @@ public final class ConfigurationLoader {
      * @param file relative to the working directory; null: search
      * @throws ConfigurationException if there is none, or with every fault in it
      */
+    @Override
     public Configuration load(@Nullable Path file) throws ConfigurationException {
-        return parse(ConfigurationFile.find(file, environment, workingDirectory, elsewhere));
+        return load(file, Purpose.NODE);
+    }
+
+    @Override
+    public Configuration load(@Nullable Path file, Purpose purpose) throws ConfigurationException {
+        return parse(ConfigurationFile.find(file, environment, workingDirectory, elsewhere), purpose);
     }
 
     /**
@@ -70,26 +76,27 @@ public final class ConfigurationLoader {
      * @throws ConfigurationException if the installation cannot be read or conflicts with the file
      */
     public Configuration rediscover(Configuration active) throws ConfigurationException {
-        return parse(new ConfigurationFile(active.file(), active.settings().source()));
+        return parse(new ConfigurationFile(active.file(), active.settings().source()), Purpose.NODE);
     }
 
-    private Configuration parse(ConfigurationFile found) throws ConfigurationException {
+    private Configuration parse(ConfigurationFile found, Purpose purpose) throws ConfigurationException {
         Document document = Document.empty(Place.file(found.path()));
         Faults faults = new Faults();
         Values values = new Values(document, faults);
         Path folder = folderOf(found.path());
         MagentoReader magento = new MagentoReader(values, document, folder, installations);
-        List<String> warnings = read(found.text(), document, faults, magento);
+        Substitution substitution = new Substitution(environment);
+        new YamlSource(document, substitution, faults, purpose).read(found.text());
+        List<String> warnings = overlay(substitution, document, faults, magento);
         NamedFiles files = new NamedFiles(values, folder);
-        Configuration configuration = new ConfigurationReader(values, files, hostName)
+        Configuration configuration = new ConfigurationReader(values, files, substitution, hostName)
                 .read(found, document.indexers().keySet(), magento.settings(), warnings);
         faults.throwIfAny();
         return configuration;
     }
 
-    private List<String> read(String text, Document document, Faults faults, MagentoReader magento) {
-        Substitution substitution = new Substitution(environment);
-        new YamlSource(document, substitution, faults).read(text);
+    private List<String> overlay(Substitution substitution, Document document, Faults faults, MagentoReader magento) {
+
         EnvironmentSource variables = new EnvironmentSource(document, faults);
         Map<String, List<Variables.Target>> written =
                 Variables.known(document.indexers().keySet());

@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Makes the records of typed values. */
-record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hostName) {
+record ConfigurationReader(Values values, NamedFiles files, Substitution substitution, Supplier<String> hostName) {
 
     Configuration read(
             ConfigurationFile file, Iterable<String> ids, Optional<MagentoSettings> magento, List<String> warnings) {
@@ -26,6 +27,7 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
         Optional<MysqlSettings> mysql = new MysqlReader(values, files).read();
         LeaseReader leases = new LeaseReader(values, SlowestStore.of(redis, mysql));
         LockSettings lock = leases.lock();
+        // The order matters: the hash, the warnings and the settings cover only the keys read before them.
         return new Configuration(
                 file.path(),
                 node(),
@@ -42,10 +44,14 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
                 door(file.path()),
                 new LogSettings(values.get(Schema.LOG_FORMAT), values.get(Schema.LOG_LEVEL)),
                 indexers(ids, leases, lock),
-                values.settings(file.text()).hash(),
-                warnings,
+                values.settings(file.text(), substitution.references()).hash(),
+                Stream.concat(warnings.stream(), values.warnings().stream()).toList(),
                 values.get(Schema.MAX_RUNS),
-                values.settings(file.text()));
+                new NotifySettings(
+                        values.get(Schema.NOTIFY_FAILURES),
+                        values.get(Schema.NOTIFY_REMIND),
+                        values.get(Schema.NOTIFY_TARGETS)),
+                values.settings(file.text(), substitution.references()));
     }
 
     private String node() {
@@ -94,6 +100,7 @@ record ConfigurationReader(Values values, NamedFiles files, Supplier<String> hos
         reader.groups(ids).forEach((id, groups) -> indexers.put(id, reader.read(id, groups)));
         reader.refuseNamesOfGroups(indexers.values());
         new JobPolicyReader(values).checkDependencies(indexers);
+        indexers.values().forEach(new JobWarnings(values, substitution)::check);
         return indexers;
     }
 }

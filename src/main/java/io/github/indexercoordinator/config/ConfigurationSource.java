@@ -13,4 +13,9 @@ public interface ConfigurationSource {
      * @throws ConfigurationException if there is none, or it cannot be used
      */
     Configuration load(@Nullable Path file) throws ConfigurationException;
+
+    /** Like {@link #load(Path)}, but may tolerate unset variables in keys that the purpose does not use. */
+    default Configuration load(@Nullable Path file, Purpose purpose) throws ConfigurationException {
+        return load(file);
+    }
 }

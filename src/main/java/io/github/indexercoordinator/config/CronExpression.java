@@ -1,32 +1,67 @@
 package io.github.indexercoordinator.config;
 
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.BitSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * A cron expression of five fields as crontab(5) describes them, read as times on a clock on the wall that is never set.
- * Immutable; two are equal when they are written alike.
+ * A cron expression in the syntax of Debian's crontab(5), evaluated in local time without clock changes. Immutable; two
+ * expressions are equal if their text is.
  */
 public final class CronExpression {
-    private static final Pattern BLANKS = Pattern.compile("\\s+");
-    private static final String EXPECTED =
-            "must be a cron expression of five fields (minute, hour, day, month, weekday) such as \"30 2 * * *\"";
-    // Neither leap years nor weekdays repeat after a year, but what does not come by then never comes.
-    private static final LocalDateTime ANY_YEAR = LocalDateTime.of(2000, 1, 1, 0, 0);
+    private static final Pattern BLANKS = Pattern.compile("[\\s\\h]+");
+    private static final Map<String, String> NICKNAMES = Map.of(
+            "@hourly", "0 * * * *",
+            "@daily", "0 0 * * *",
+            "@midnight", "0 0 * * *",
+            "@weekly", "0 0 * * 0",
+            "@monthly", "0 0 1 * *",
+            "@yearly", "0 0 1 1 *",
+            "@annually", "0 0 1 1 *");
+    /** Every date falls on every weekday within this many years. */
+    static final int CALENDAR_CYCLE_YEARS = 28;
+
+    static final LocalDate CYCLE_START = LocalDate.of(2000, 1, 1);
 
     private final String text;
-    private final ExecutionTime times;
+    private final Field minute;
+    private final Field hour;
+    private final Field day;
+    private final Field month;
+    private final Field weekday;
 
-    private CronExpression(String text, ExecutionTime times) {
+    private record Field(String text, BitSet values) {
+        static Field parse(CronField kind, String text) throws UnfitException {
+            return new Field(text, kind.parse(text));
+        }
+
+        boolean contains(int value) {
+            return values.get(value);
+        }
+
+        boolean isUnrestricted() {
+            return text.equals("*") || text.equals("*/1");
+        }
+
+        boolean startsWithStar() {
+            return text.startsWith("*");
+        }
+    }
+
+    private CronExpression(String text, String[] fields) throws UnfitException {
         this.text = text;
-        this.times = times;
+        minute = Field.parse(CronField.MINUTE, fields[0]);
+        hour = Field.parse(CronField.HOUR, fields[1]);
+        day = Field.parse(CronField.DAY, fields[2]);
+        month = Field.parse(CronField.MONTH, fields[3]);
+        weekday = Field.parse(CronField.WEEKDAY, fields[4]);
     }
 
     /** An expression as written; none where the text is empty. */
@@ -39,46 +74,92 @@ public final class CronExpression {
     }
 
     private static Optional<CronExpression> read(String written) throws UnfitException {
-        String text = BLANKS.matcher(written.strip()).replaceAll(" ");
+        String text = BLANKS.matcher(written).replaceAll(" ").strip();
         return text.isEmpty() ? Optional.empty() : Optional.of(parse(text));
     }
 
-    private static CronExpression parse(String text) throws UnfitException {
-        CronExpression expression = new CronExpression(text, times(text));
-        if (expression.laterThan(ANY_YEAR).isEmpty()) {
-            throw new UnfitException("names a day that no month has, so it never comes: " + Types.quote(text));
+    static CronExpression parse(String text) throws UnfitException {
+        String[] fields = NICKNAMES
+                .getOrDefault(text.toLowerCase(Locale.ROOT), text)
+                .replace('?', '*')
+                .split(" ", -1);
+        if (fields.length != CronField.values().length) {
+            throw new UnfitException(explainFieldCount(fields));
+        }
+        CronExpression expression = new CronExpression(text, fields);
+        if (calendarCycle().noneMatch(expression::matches)) {
+            throw new UnfitException(Types.quote(text) + " never runs because that date does not exist");
         }
         return expression;
     }
 
-    private static ExecutionTime times(String text) throws UnfitException {
-        try {
-            // Made anew, for the library does not say that its parser may be shared.
-            CronParser parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
-            return ExecutionTime.forCron(parser.parse(text));
-        } catch (IllegalArgumentException e) {
-            throw new UnfitException(EXPECTED + ", not " + Types.quote(text) + ": " + reason(e));
+    private static String explainFieldCount(String[] fields) {
+        if (fields[0].equalsIgnoreCase("@reboot")) {
+            return "@reboot is not supported because a fleet has no single boot time; keep that line in the crontab";
+        }
+        if (fields[0].startsWith("@")) {
+            return "must be exactly one of " + String.join(", ", new TreeSet<>(NICKNAMES.keySet()))
+                    + ", or five fields";
+        }
+        if (fields[0].contains("TZ=")) {
+            return "must not include a time zone; set scheduleZone instead";
+        }
+        return "must have five fields (minute, hour, day, month, weekday) such as \"30 2 * * *\", but has "
+                + fields.length + (fields.length > 5 ? "; leave out seconds, year, user and command" : "");
+    }
+
+    private static Stream<LocalDate> calendarCycle() {
+        return CYCLE_START.datesUntil(CYCLE_START.plusYears(CALENDAR_CYCLE_YEARS));
+    }
+
+    /** The first matching minute after the given time. */
+    LocalDateTime next(LocalDateTime after) {
+        LocalDateTime time = after.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
+        while (true) {
+            if (!matches(time.toLocalDate())) {
+                time = time.truncatedTo(ChronoUnit.DAYS).plusDays(1);
+            } else if (!hour.contains(time.getHour())) {
+                time = time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
+            } else if (!minute.contains(time.getMinute())) {
+                time = time.plusMinutes(1);
+            } else {
+                return time;
+            }
         }
     }
 
-    private static String reason(IllegalArgumentException e) {
-        String reason =
-                String.valueOf(e.getMessage()).replaceFirst("^Failed to parse (cron expression|'[^']*')[.:]? *", "");
-        return Types.shorten(reason.substring(0, 1).toLowerCase(Locale.ROOT) + reason.substring(1));
+    private boolean matches(LocalDate date) {
+        return (day.isUnrestricted() || weekday.isUnrestricted()) ? matchesBothDays(date) : matchesEitherDay(date);
     }
 
-    /** The first time it names after another. */
-    LocalDateTime next(LocalDateTime after) {
-        return laterThan(after).orElseThrow();
+    private boolean matchesBothDays(LocalDate date) {
+        return month.contains(date.getMonthValue())
+                && day.contains(date.getDayOfMonth())
+                && weekday.contains(date.getDayOfWeek().getValue());
     }
 
-    private Optional<LocalDateTime> laterThan(LocalDateTime time) {
-        return times.nextExecution(time.atZone(ZoneOffset.UTC)).map(next -> next.toLocalDateTime());
+    private boolean matchesEitherDay(LocalDate date) {
+        return month.contains(date.getMonthValue())
+                && (day.contains(date.getDayOfMonth())
+                        || weekday.contains(date.getDayOfWeek().getValue()));
     }
 
-    /** Whether it names no hours, so that it means intervals and not times of day. */
+    /** Debian's cron requires both day fields to match as soon as one starts with a star, even with a step. */
+    boolean cronSelectsDifferentDays() {
+        return !day.isUnrestricted()
+                && !weekday.isUnrestricted()
+                && (day.startsWithStar() || weekday.startsWithStar())
+                && calendarCycle().anyMatch(date -> matchesEitherDay(date) != matchesBothDays(date));
+    }
+
+    /** Whether it describes an interval instead of times of day. */
     boolean everyHour() {
-        return text.charAt(text.indexOf(' ') + 1) == '*';
+        return hour.startsWithStar();
+    }
+
+    /** Debian's cron also treats a star in the minute field as an interval. */
+    boolean isIntervalOnlyForCron() {
+        return minute.startsWithStar() && !everyHour();
     }
 
     @Override

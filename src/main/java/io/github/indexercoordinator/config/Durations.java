@@ -1,47 +1,61 @@
 package io.github.indexercoordinator.config;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: a whole number and a unit. */
+/** Parses and prints durations such as {@code 30s}, {@code 5 min} and {@code 1h30m}. */
 public final class Durations {
-    private static final Map<String, ChronoUnit> UNITS = Map.of(
-            "ms", ChronoUnit.MILLIS,
-            "s", ChronoUnit.SECONDS,
-            "m", ChronoUnit.MINUTES,
-            "h", ChronoUnit.HOURS,
-            "d", ChronoUnit.DAYS);
-    private static final Pattern WRITTEN = Pattern.compile("([0-9]{1,12})(ms|s|m|h|d)");
-    private static final Pattern BARE = Pattern.compile("[0-9]+");
+    // At most two decimals, because 1.000 means a thousand in many countries.
+    private static final Pattern PART = Pattern.compile("\\G([0-9]{1,12}(?:\\.[0-9]{1,2})?)\\h*([A-Za-z]+)\\h*");
     private static final Duration LONGEST = Duration.ofDays(3650);
 
     private Durations() {}
 
-    /** The duration in a text. */
+    /** Parses a duration. Only zero may omit its unit. */
     public static Duration read(String text) throws UnfitException {
-        if (BARE.matcher(text).matches()) {
+        if (text.equals("0")) {
+            return Duration.ZERO;
+        }
+        if (text.matches("[0-9]+")) {
             throw new UnfitException(text + " has no unit: write " + text + "s for seconds (ms, s, m, h, d)");
         }
-        Matcher written = WRITTEN.matcher(text);
-        if (!written.matches()) {
-            throw new UnfitException(
-                    "must be a whole number with a unit (ms, s, m, h, d) such as 30s, not " + Types.quote(text));
+        BigDecimal millis = BigDecimal.ZERO;
+        int end = -1;
+        for (Matcher part = PART.matcher(text); part.find(); end = part.end()) {
+            long unitMillis = unit(part.group(2), text).getDuration().toMillis();
+            millis = millis.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unitMillis)));
         }
-        return atMost(Long.parseLong(written.group(1)), unit(written.group(2)));
-    }
-
-    private static ChronoUnit unit(String name) {
-        return UNITS.getOrDefault(name, ChronoUnit.SECONDS);
-    }
-
-    private static Duration atMost(long count, ChronoUnit unit) throws UnfitException {
-        if (count > LONGEST.dividedBy(unit.getDuration())) {
+        if (end != text.length() || millis.stripTrailingZeros().scale() > 0) {
+            throw malformed(text);
+        }
+        if (millis.compareTo(BigDecimal.valueOf(LONGEST.toMillis())) > 0) {
             throw new UnfitException("must be at most " + show(LONGEST));
         }
-        return Duration.of(count, unit);
+        return Duration.ofMillis(millis.longValue());
+    }
+
+    private static ChronoUnit unit(String name, String text) throws UnfitException {
+        if (text.matches("[0-9.]+\\h*M")) {
+            throw new UnfitException(text + " could mean minutes or months; write m for minutes or d for days");
+        }
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case "ms", "millisecond", "milliseconds" -> ChronoUnit.MILLIS;
+            case "s", "sec", "secs", "second", "seconds" -> ChronoUnit.SECONDS;
+            case "m", "min", "mins", "minute", "minutes" -> ChronoUnit.MINUTES;
+            case "h", "hr", "hrs", "hour", "hours" -> ChronoUnit.HOURS;
+            case "d", "day", "days" -> ChronoUnit.DAYS;
+            case "w", "week", "weeks" -> ChronoUnit.WEEKS;
+            default -> throw malformed(text);
+        };
+    }
+
+    private static UnfitException malformed(String text) {
+        return new UnfitException(
+                "must be a number with a unit (ms, s, m, h, d) such as 30s, not " + Types.quote(text));
     }
 
     /** In the largest unit of which there are at least two, so {@code 60s} and {@code 24h} stay what they were. */

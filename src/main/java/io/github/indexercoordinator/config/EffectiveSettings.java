@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -9,12 +10,13 @@ import org.jspecify.annotations.Nullable;
 /** The value of every key after defaults, variables and Magento's settings were applied. Immutable. */
 public final class EffectiveSettings {
     /** For a configuration that was built in code. */
-    static final EffectiveSettings NONE = new EffectiveSettings("", Map.of());
+    static final EffectiveSettings NONE = new EffectiveSettings("", Map.of(), List.of());
 
     private static final int HASH_DIGITS = 8;
 
     private final String source;
     private final Map<String, Setting> byPath;
+    private final List<Substitution.Reference> references;
 
     /**
      * One key's value.
@@ -24,7 +26,8 @@ public final class EffectiveSettings {
      */
     record Setting(Object value, String text, Optional<String> hashed) {}
 
-    EffectiveSettings(String source, Map<String, Setting> byPath) {
+    EffectiveSettings(String source, Map<String, Setting> byPath, List<Substitution.Reference> references) {
+        this.references = references;
         this.source = source;
         this.byPath = Collections.unmodifiableMap(new TreeMap<>(byPath));
     }
@@ -43,6 +46,19 @@ public final class EffectiveSettings {
         Map<String, String> shared = new TreeMap<>();
         byPath.forEach((path, setting) -> setting.hashed().ifPresent(text -> shared.put(path, text)));
         return shared;
+    }
+
+    List<Substitution.Reference> references() {
+        return references;
+    }
+
+    /** False if a shared value uses a variable that this process lacks. Its hash then says nothing about the nodes. */
+    public boolean isHashComparable() {
+        return references.stream()
+                .filter(reference -> !reference.resolved())
+                .flatMap(reference ->
+                        Schema.key(reference.path().replaceFirst("^indexers\\..*\\.", "indexers.*.")).stream())
+                .noneMatch(Key::shared);
     }
 
     /** A digest of the shared values, short enough for a connection name. */

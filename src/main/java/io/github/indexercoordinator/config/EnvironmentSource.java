@@ -50,10 +50,11 @@ final class EnvironmentSource {
 
     private static Given given(Place place, String text, ValueType.Form form) throws UnfitException {
         return switch (form) {
-            case SCALAR -> new Given.Scalar(place, text, false);
+            case SCALAR -> new Given.Scalar(place, text);
             case COMMA_SEPARATED -> new Given.Items(place, words(text));
             case JSON_LIST -> new Given.Items(place, list(text));
             case JSON_MAP -> new Given.Entries(place, map(text));
+            case JSON_TREE -> new YamlValues(place, value -> value).tree(YamlParser.parse(text, place));
         };
     }
 

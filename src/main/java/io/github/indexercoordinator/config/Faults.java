@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -15,6 +16,7 @@ final class Faults {
 
     private final List<Fault> faults = new ArrayList<>();
     private final Set<String> paths = new HashSet<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     /** Notes a fault of the key with this path; an empty path: of the whole. Said once, however often a key is read. */
     void add(Place place, String path, String text) {
@@ -23,6 +25,19 @@ final class Faults {
         if (!faults.contains(fault)) {
             faults.add(fault);
         }
+    }
+
+    void add(Place place, String path, UnfitException cause) {
+        add(cause.placeOr(place), path, String.valueOf(cause.getMessage()));
+    }
+
+    /** Notes a value that is allowed but probably a mistake. */
+    void warn(Place place, String path, String text) {
+        warnings.add(escape(place + ": " + path + ": " + text));
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Whether this key already has one, so that what follows from it need not be said too. */

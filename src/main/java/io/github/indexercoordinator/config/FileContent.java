@@ -2,6 +2,10 @@ package io.github.indexercoordinator.config;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -27,7 +31,7 @@ public final class FileContent {
     /** Why a file cannot be read, as the end of a sentence. */
     static String reason(Path file) {
         if (Files.isDirectory(file)) {
-            return "is a directory; name the file in it";
+            return "is a directory, not a file";
         }
         return Files.exists(file) ? "cannot be read by this user" : "does not exist";
     }
@@ -44,5 +48,12 @@ public final class FileContent {
             throw new Unreadable(file, "is larger than 1 MiB");
         }
         return bytes;
+    }
+
+    /** Decodes UTF-8, or UTF-16 with a byte order mark as Windows tools write it. The mark is dropped. */
+    static String decode(byte[] bytes) throws CharacterCodingException {
+        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        Charset charset = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString().replaceFirst("^\\x{FEFF}+", "");
     }
 }

@@ -7,10 +7,15 @@ import java.util.Map;
 sealed interface Given {
     Place place();
 
-    /** One value; {@code quoted}: written as text in the file, so no number, boolean or duration. */
-    record Scalar(Place place, String text, boolean quoted) implements Given {}
+    record Scalar(Place place, String text) implements Given {}
 
     record Items(Place place, List<String> items) implements Given {}
 
     record Entries(Place place, Map<String, String> entries) implements Given {}
+
+    /** A list that contains lists or maps. */
+    record Sequence(Place place, List<Given> items) implements Given {}
+
+    /** A map whose values may be lists or maps. Its keys are in lower case. */
+    record Mapping(Place place, Map<String, Given> entries) implements Given {}
 }

@@ -107,8 +107,7 @@ final class IndexerReader {
                 .map(IndexerSettings::id)
                 .filter(groups::contains)
                 .forEach(id -> values.fault(
-                        Schema.INDEXERS + "." + id,
-                        "this is the name under which a group is locked; rename the indexer or the group"));
+                        Schema.INDEXERS + "." + id, "conflicts with a group's lock name; rename the job or the group"));
     }
 
     private static List<String> forIndexer(List<String> command, String id) {

@@ -52,7 +52,7 @@ record JobPolicyReader(Values values) {
         if (!visited.add(job.id())) {
             return;
         }
-        String key = values.has(Schema.AFTER.of(job.id())) ? Schema.AFTER.of(job.id()) : Schema.DEFAULT_AFTER.path();
+        String key = values.origin(job.id(), Schema.AFTER);
         path.add(job.id());
         for (String name : job.policy().after()) {
             IndexerSettings upstream = jobs.get(name);

@@ -178,7 +178,7 @@ final class MagentoReader {
     }
 
     private static Given text(Place place, String text) {
-        return new Given.Scalar(place, text, false);
+        return new Given.Scalar(place, text);
     }
 
     private void put(String path, Given value) {

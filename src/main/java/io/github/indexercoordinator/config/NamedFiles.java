@@ -23,9 +23,7 @@ record NamedFiles(Values values, Path folder) {
     TlsSettings tls(Key<String> ca, Key<String> certificate, Key<String> key, Key<Boolean> verifyHost) {
         TlsSettings tls = new TlsSettings(path(ca), path(certificate), path(key), values.get(verifyHost));
         if (tls.certificate().isEmpty() != tls.key().isEmpty()) {
-            values.fault(
-                    (tls.key().isEmpty() ? certificate : key).path(),
-                    "certificate and key go together: give both or none");
+            values.fault((tls.key().isEmpty() ? certificate : key).path(), "set both certificate and key, or neither");
         }
         return tls;
     }
@@ -39,7 +37,7 @@ record NamedFiles(Values values, Path folder) {
         }
         boolean writtenInVariable = values.place(inPlace.path()).isVariable();
         if (writtenInVariable == values.place(inFile.path()).isVariable()) {
-            values.fault(inFile.path(), inPlace.path() + " is given too; keep one of them");
+            values.fault(inFile.path(), inPlace.path() + " is also set; remove one of them");
             return Secret.NONE;
         }
         return writtenInVariable ? new Secret(written) : fromFile(inPlace, inFile, folder.resolve(file));
@@ -48,7 +46,15 @@ record NamedFiles(Values values, Path folder) {
     private Secret fromFile(Key<String> inPlace, Key<String> inFile, Path path) {
         try {
             Secret secret = new Secret(path);
-            var unused = inPlace.type().read(new Given.Scalar(values.place(inFile.path()), secret.value(), false));
+            String trimmed = secret.value().strip();
+            if (inPlace.equals(Schema.HTTP_TOKEN)) {
+                secret = new Secret(trimmed); // A token cannot contain spaces.
+            } else if (!trimmed.equals(secret.value()) || trimmed.contains("\n")) {
+                values.warn(
+                        inFile.path(),
+                        path + " has several lines or surrounding spaces, which count as part of the password");
+            }
+            var unused = inPlace.type().read(new Given.Scalar(values.place(inFile.path()), secret.value()));
             return secret;
         } catch (Unreadable | UnfitException e) {
             values.fault(inFile.path(), String.valueOf(e.getMessage()));

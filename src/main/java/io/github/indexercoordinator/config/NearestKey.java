@@ -1,17 +1,45 @@
 package io.github.indexercoordinator.config;
 
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What somebody who wrote an unknown key may have meant. */
 final class NearestKey {
+    /** Words that other tools use, by the key that has their meaning here. */
+    private static final Map<String, List<String>> SYNONYMS = Map.of(
+            "scheduleZone", List.of("timezone", "tz", "zone", "crontz"),
+            "uris", List.of("host", "hosts", "port", "url", "urls", "address", "db", "database"),
+            "uri", List.of("host", "port", "dsn", "address", "user", "username", "db", "database"),
+            "indexers", List.of("jobs", "tasks"),
+            "schedule", List.of("cron", "crontab", "every", "interval"),
+            "command", List.of("cmd", "args", "script", "run"),
+            "directory", List.of("dir", "cwd", "workdir", "workingdirectory"),
+            "env", List.of("environment"),
+            "nodes", List.of("host", "hosts", "server", "servers"),
+            "retries", List.of("retry", "attempts"));
+
     private NearestKey() {}
 
-    /** The path of a name in this section, or else of a key elsewhere, that differs in few letters. */
-    static Optional<String> to(String name, String section) {
-        Optional<String> near = nearest(name, Schema.namesIn(section).stream().filter(known -> !known.equals("*")));
-        return near.or(() -> nearest(name, Schema.keys().stream().map(Key::path)));
+    /** A name in this section that is a synonym or differs in few letters. */
+    static Optional<String> inSection(String name, String section) {
+        Set<String> names = Schema.namesIn(section);
+        return names.stream()
+                .filter(known -> SYNONYMS.getOrDefault(known, List.of()).stream()
+                        .anyMatch(word -> EditDistance.between(name, word) == 0))
+                .findFirst()
+                .or(() -> nearest(name, names.stream()));
+    }
+
+    /** The path of a key with this name in a different section. */
+    static Optional<String> elsewhere(String name) {
+        return Schema.keys().stream()
+                .filter(key -> EditDistance.between(name, key.name()) == 0)
+                .map(Key::path)
+                .findFirst();
     }
 
     /** The nearest of these words or paths, compared by their last part. */

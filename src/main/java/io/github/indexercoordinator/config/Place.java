@@ -17,7 +17,7 @@ record Place(String name, int line) implements Comparable<Place> {
 
     /** A line of this file, counted from 1. */
     Place atLine(int number) {
-        return new Place(name, number);
+        return isVariable() ? this : new Place(name, number);
     }
 
     boolean isVariable() {

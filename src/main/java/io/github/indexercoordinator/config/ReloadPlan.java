@@ -51,7 +51,14 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         }
         checkLeases(loaded, SlowestStore.of(active.redis(), active.mysql()));
         return new ReloadPlan(
-                merge(active, loaded, new EffectiveSettings(loaded.settings().source(), settings)), restartRequired);
+                merge(
+                        active,
+                        loaded,
+                        new EffectiveSettings(
+                                loaded.settings().source(),
+                                settings,
+                                loaded.settings().references())),
+                restartRequired);
     }
 
     private static boolean isReloadable(String path) {
@@ -93,6 +100,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                 settings.hash(),
                 loaded.warnings(),
                 loaded.maxRuns(),
+                loaded.notifications(),
                 settings);
     }
 }

@@ -5,14 +5,17 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneOffsetTransitionRule;
 import java.time.zone.ZoneRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * When an indexer is to run by itself. Where the clocks of the zone are set, what names hours happens once: in the repeated hour
  * at its first passing, and what the left out hour would have had at the moment it is left out. What runs in every hour keeps its
- * distance instead: it happens in both passings, and not in an hour that is left out. So does Vixie's cron.
+ * distance instead: it happens in both passings, and not in an hour that is left out.
  */
 public record Schedule(CronExpression expression, ZoneId zone) {
     // Clocks are set back by less; how far back the first of two passings can begin.
@@ -31,6 +34,33 @@ public record Schedule(CronExpression expression, ZoneId zone) {
                     .forEach(slots::add);
         } while (slots.isEmpty() || time.atZone(zone).toInstant().isBefore(slots.first()));
         return slots.first();
+    }
+
+    /** How Debian's cron would run this expression differently; empty if it would not. */
+    List<String> differencesFromCron() {
+        List<String> differences = new ArrayList<>();
+        if (expression.cronSelectsDifferentDays()) {
+            differences.add("runs when either the day or the weekday matches, but cron would require both;"
+                    + " to keep cron's meaning, restrict one field and test the other in the command");
+        }
+        if (expression.isIntervalOnlyForCron()
+                && zone.getRules().getTransitionRules().stream().anyMatch(this::runsDuring)) {
+            differences.add("differs from cron at daylight saving changes in " + zone
+                    + ": a repeated hour runs once (cron: twice)"
+                    + " and a skipped hour causes one run (cron: none); use UTC or other hours to avoid this");
+        }
+        return differences;
+    }
+
+    private boolean runsDuring(ZoneOffsetTransitionRule rule) {
+        return IntStream.range(0, CronExpression.CALENDAR_CYCLE_YEARS)
+                .mapToObj(year -> rule.createTransition(CronExpression.CYCLE_START.getYear() + year))
+                .anyMatch(change -> {
+                    LocalDateTime start = change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter();
+                    return expression
+                            .next(start.minusMinutes(1))
+                            .isBefore(start.plus(change.getDuration().abs()));
+                });
     }
 
     private boolean repeats(ZoneRules rules) {

@@ -130,6 +130,12 @@ final class Schema {
             own("log.format", choice(LogSettings.Format.class), LogSettings.Format.LOGFMT);
     static final Key<Level> LOG_LEVEL = own("log.level", choice(Level.class), Level.INFO);
 
+    static final Key<Integer> NOTIFY_FAILURES =
+            own("notify.failures", wholeNumber(1, 1_000_000), NotifySettings.DEFAULT.failures());
+    static final Key<Duration> NOTIFY_REMIND = own("notify.remind", duration(), NotifySettings.DEFAULT.remind());
+    static final Key<List<NotifySettings.Target>> NOTIFY_TARGETS =
+            own("notify.targets", NotifyTargets.type(), List.of());
+
     static final Key<List<String>> DEFAULT_COMMAND =
             shared("defaults.command", command(), List.of("bin/magento", "indexer:reindex", "{indexer}"));
     static final Key<String> DEFAULT_DIRECTORY = own("defaults.directory", DIRECTORY, "/var/www/html");
@@ -146,8 +152,7 @@ final class Schema {
             sharedIfSet("defaults.waitForChildren", duration(), JobPolicy.DEFAULT.waitForChildren());
     static final Key<OnInterrupt> DEFAULT_ON_INTERRUPT =
             sharedIfSet("defaults.onInterrupt", choice(OnInterrupt.class), OnInterrupt.REPEAT);
-    static final Key<List<Duration>> DEFAULT_RETRIES =
-            sharedIfSet("defaults.retries", Types.listOf(duration()), List.of());
+    static final Key<List<Duration>> DEFAULT_RETRIES = sharedIfSet("defaults.retries", Types.retryDelays(), List.of());
     static final Key<Duration> DEFAULT_CATCH_UP = sharedIfSet("defaults.catchUp", duration(), Duration.ZERO);
     static final Key<List<String>> DEFAULT_AFTER = sharedIfSet("defaults.after", groups(INDEXER_ID), List.of());
     static final Key<List<String>> DEFAULT_NODES = sharedIfSet("defaults.nodes", Types.listOf(NODE_GLOB), List.of());
@@ -184,8 +189,8 @@ final class Schema {
         return Collections.unmodifiableList(ALL);
     }
 
-    static boolean isKey(String path) {
-        return ALL.stream().anyMatch(key -> key.path().equals(path));
+    static Optional<Key<?>> key(String path) {
+        return ALL.stream().filter(key -> key.path().equals(path)).findFirst();
     }
 
     static boolean isSection(String path) {
@@ -207,7 +212,7 @@ final class Schema {
     private static ValueType<String> printable(ValueType<String> text, int shortest) {
         return text.where(
                 it -> it.matches("[!-~]{" + shortest + ",256}"),
-                "be " + shortest + " to 256 printable ASCII characters without blanks");
+                "be " + shortest + " to 256 printable ASCII characters without spaces");
     }
 
     private static <T> Key<T> shared(String path, ValueType<T> type, T standard) {

@@ -2,8 +2,9 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.FileContent.Unreadable;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ public final class Secret {
     }
 
     /**
-     * The one in a file, where a newline at the end does not count.
+     * The one in a file, without its byte order mark, line ending and blank lines.
      *
      * @throws Unreadable if there is none
      */
@@ -37,7 +38,16 @@ public final class Secret {
 
     private static String read(Path file) throws Unreadable {
         byte[] bytes = FileContent.read(file);
-        String text = new String(bytes, StandardCharsets.UTF_8).replaceFirst("\r?\n\\z", "");
+        String text;
+        try {
+            // Spaces on the secret's own line may be part of it.
+            text = FileContent.decode(bytes)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .collect(Collectors.joining("\n"));
+        } catch (CharacterCodingException e) {
+            throw new Unreadable(file, "is not valid UTF-8; save it as UTF-8");
+        }
         if (bytes.length > LONGEST || text.isEmpty()) {
             throw new Unreadable(file, text.isEmpty() ? "is empty" : "is longer than " + LONGEST + " bytes");
         }

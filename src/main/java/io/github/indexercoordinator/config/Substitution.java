@@ -1,62 +1,74 @@
 package io.github.indexercoordinator.config;
 
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Replaces references to environment variables as a shell does: an empty variable takes the default, if there is one. */
 final class Substitution {
     private static final Pattern REFERENCE =
-            Pattern.compile("\\$\\$\\{|\\$\\{(?:(?<name>[A-Za-z_][A-Za-z0-9_]*)(?<or>:-(?<default>[^}]*))?})?");
+            Pattern.compile("\\$\\$\\{|\\$\\{(?:(?<name>[A-Za-z_][A-Za-z0-9_]*)(?::-(?<default>[^}]*))?})?");
 
     private final Map<String, String> environment;
-    private final Set<String> used = new HashSet<>();
+    private final List<Reference> references = new ArrayList<>();
+
+    /**
+     * One use of a variable.
+     *
+     * @param path the key in whose value it appears
+     * @param value the variable's value; empty if it is not set
+     * @param resolved false if the variable is not set and has no default
+     */
+    record Reference(String path, String name, Secret value, boolean resolved) {}
 
     Substitution(Map<String, String> environment) {
         this.environment = environment;
     }
 
-    /** The text with all references replaced; fails on an unset variable without default, never showing a value. */
-    String apply(String text) throws UnfitException {
-        Matcher references = REFERENCE.matcher(text);
+    /** Replaces the references in a key's value. Unresolved references stay as written. */
+    String apply(String path, String text) throws UnfitException {
+        Matcher reference = REFERENCE.matcher(text);
         StringBuilder result = new StringBuilder();
-        while (references.find()) {
-            references.appendReplacement(result, Matcher.quoteReplacement(value(references)));
+        while (reference.find()) {
+            reference.appendReplacement(result, Matcher.quoteReplacement(value(path, reference)));
         }
-        return references.appendTail(result).toString();
+        return reference.appendTail(result).toString();
     }
 
-    /** The variables that were asked for. */
+    List<Reference> references() {
+        return List.copyOf(references);
+    }
+
+    List<Reference> referencesIn(String path) {
+        return references.stream()
+                .filter(reference -> reference.path().equals(path))
+                .toList();
+    }
+
+    /** The names of all referenced variables. */
     Set<String> used() {
-        return used;
+        return references.stream().map(Reference::name).collect(Collectors.toSet());
     }
 
-    private String value(Matcher reference) throws UnfitException {
+    private String value(String path, Matcher reference) throws UnfitException {
         if (reference.group().equals("$${")) {
             return "${";
         }
         String name = reference.group("name");
         if (name == null) {
-            throw new UnfitException(
-                    "\"${\" must be ${NAME} or ${NAME:-default}; write $${ for the characters themselves");
+            throw new UnfitException("\"${\" must start ${NAME} or ${NAME:-default}; write $${ for a literal ${");
         }
-        used.add(name);
-        return reference.group("or") == null ? required(name) : or(name, reference.group("default"));
-    }
-
-    private String required(String name) throws UnfitException {
-        String value = environment.get(name);
-        if (value == null) {
-            throw new UnfitException(
-                    "environment variable " + name + " is not set; ${" + name + ":-default} gives a default");
-        }
-        return value;
-    }
-
-    private String or(String name, String fallback) {
         String value = environment.getOrDefault(name, "");
-        return value.isEmpty() ? fallback : value;
+        String fallback = reference.group("default");
+        boolean resolved = environment.containsKey(name) || fallback != null;
+        references.add(new Reference(path, name, new Secret(value), resolved));
+        if (!resolved) {
+            return reference.group();
+        }
+        return value.isEmpty() && fallback != null ? fallback : value;
     }
 }

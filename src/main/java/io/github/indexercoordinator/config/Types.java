@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The types of this configuration. Strict: YAML's {@code yes} is no boolean and {@code 010} no number. */
+/** The types of this configuration. {@code 010} is not a number, because it could be octal. */
 final class Types {
     private static final int SHOWN = 60;
     private static final Pattern WHOLE = Pattern.compile("0|[1-9][0-9]{0,8}");
@@ -57,7 +57,7 @@ final class Types {
     /** A zone of the tz database, or UTC. */
     static ValueType<ZoneId> zone() {
         return new ValueType<>(
-                ValueType.Form.SCALAR, given -> zone(single(given).text()), ZoneId::getId);
+                ValueType.Form.SCALAR, given -> zone(single(given).text().strip()), ZoneId::getId);
     }
 
     /** One of an enum's names, in lower case. */
@@ -81,7 +81,7 @@ final class Types {
         return new ValueType<>(ValueType.Form.COMMA_SEPARATED, Types::names, String::valueOf)
                 .where(
                         names -> names.stream().allMatch(name -> name.matches(pattern)),
-                        "be a name of 1 to 64 letters, digits, '.', '_' or '-', or a list of such");
+                        "be a name of 1 to 64 letters, digits, '.', '_' or '-', or a list of names");
     }
 
     private static List<String> names(Given given) throws UnfitException {
@@ -96,11 +96,27 @@ final class Types {
                 given -> {
                     List<T> list = new ArrayList<>();
                     for (String item : oneOrMany(given)) {
-                        list.add(element.read(new Given.Scalar(given.place(), item, false)));
+                        list.add(element.read(new Given.Scalar(given.place(), item)));
                     }
                     return List.copyOf(list);
                 },
                 list -> list.stream().map(element::show).toList().toString());
+    }
+
+    static ValueType<List<Duration>> retryDelays() {
+        ValueType<List<Duration>> delays = listOf(duration());
+        return new ValueType<>(
+                delays.form(),
+                given -> {
+                    // Elsewhere "retries: 3" is a count, and "retries: 0" must not mean one immediate retry.
+                    String single = given instanceof Given.Entries ? "" : String.join(",", oneOrMany(given));
+                    if (single.matches("[0-9]+")) {
+                        throw new UnfitException(
+                                "takes one delay per retry, not a count; write [30s, 5m] for two retries or [] for none");
+                    }
+                    return delays.read(given);
+                },
+                delays.shown());
     }
 
     private static List<String> oneOrMany(Given given) throws UnfitException {
@@ -108,7 +124,9 @@ final class Types {
             return list.items();
         }
         if (given instanceof Given.Scalar scalar) {
-            return List.of(scalar.text());
+            return scalar.text().isBlank()
+                    ? List.of()
+                    : List.of(scalar.text().strip().split("\\s*,\\s*", -1));
         }
         throw new UnfitException("must be one value or a list such as [a, b], not a map");
     }
@@ -149,7 +167,7 @@ final class Types {
     }
 
     private static <E> E choose(Map<String, E> byName, String names, String text) throws UnfitException {
-        E chosen = byName.get(text);
+        E chosen = byName.get(text.strip().toLowerCase(Locale.ROOT));
         if (chosen == null) {
             throw new UnfitException("must be one of " + names + ", not " + quote(text));
         }
@@ -164,26 +182,33 @@ final class Types {
     }
 
     private static boolean truth(String text) throws UnfitException {
-        return switch (text) {
-            case "true" -> true;
-            case "false" -> false;
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> true;
+            case "false", "no", "off" -> false;
             default -> throw new UnfitException("must be true or false, not " + quote(text));
         };
     }
 
     private static ZoneId zone(String name) throws UnfitException {
         try {
-            return ZoneId.of(name);
+            return ZoneId.of(ZoneId.getAvailableZoneIds().stream()
+                    .filter(name::equalsIgnoreCase)
+                    .findFirst()
+                    .orElse(name));
         } catch (DateTimeException e) {
             throw new UnfitException("must be a time zone such as UTC or Europe/Berlin, not " + quote(name));
         }
     }
 
     private static List<String> items(Given given) throws UnfitException {
+        if (given instanceof Given.Scalar scalar) {
+            // A comma may also be part of a password.
+            return List.of(scalar.text().split(",\\s*(?=\\w+://)", -1));
+        }
         if (given instanceof Given.Items list && !list.items().isEmpty()) {
             return list.items();
         }
-        throw new UnfitException("must be a list of at least one, such as [a, b]");
+        throw new UnfitException("must be one address or a list of at least one");
     }
 
     private static String withoutNul(String text) throws UnfitException {
@@ -193,7 +218,7 @@ final class Types {
 
     static void refuseNul(String text) throws UnfitException {
         if (text.indexOf('\0') >= 0) {
-            throw new UnfitException("must not hold a NUL character");
+            throw new UnfitException("must not contain a NUL character");
         }
     }
 }

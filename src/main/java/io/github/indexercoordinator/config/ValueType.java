@@ -16,7 +16,8 @@ record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
         SCALAR,
         COMMA_SEPARATED,
         JSON_LIST,
-        JSON_MAP
+        JSON_MAP,
+        JSON_TREE
     }
 
     /** Makes a value of what was given. */
@@ -54,14 +55,7 @@ record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
     }
 
     static <T> ValueType<T> scalar(ScalarReading<T> reading, Function<T, String> shown) {
-        return new ValueType<>(Form.SCALAR, given -> reading.read(unquoted(given)), shown);
-    }
-
-    private static String unquoted(Given given) throws UnfitException {
-        Given.Scalar scalar = Types.single(given);
-        if (scalar.quoted()) {
-            throw new UnfitException("must stand without quotes");
-        }
-        return scalar.text();
+        return new ValueType<>(
+                Form.SCALAR, given -> reading.read(Types.single(given).text().strip()), shown);
     }
 }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,11 +48,26 @@ final class Values {
     /** Where a key stands; the file if it is not given. */
     Place place(String path) {
         Given given = document.values().get(path);
-        return given == null ? document.file() : given.place();
+        return given == null
+                ? document.indexers().getOrDefault(path.replace(Schema.INDEXERS + ".", ""), document.file())
+                : given.place();
     }
 
     void fault(String path, String text) {
         faults.add(place(path), path, text);
+    }
+
+    void warn(String path, String text) {
+        faults.warn(place(path), path, text);
+    }
+
+    List<String> warnings() {
+        return faults.warnings();
+    }
+
+    /** The path at which a job's value is written: its own key, or the one under {@code defaults}. */
+    String origin(String job, Key<?> key) {
+        return has(key.of(job)) ? key.of(job) : "defaults." + key.name();
     }
 
     /** Whether none of these keys has a fault. */
@@ -60,8 +76,8 @@ final class Values {
     }
 
     /** Every value that was read so far. */
-    EffectiveSettings settings(String source) {
-        return new EffectiveSettings(source, settings);
+    EffectiveSettings settings(String source, List<Substitution.Reference> references) {
+        return new EffectiveSettings(source, settings, references);
     }
 
     private <T> T get(Key<T> key, String path, T otherwise, boolean discovered) {
@@ -79,7 +95,7 @@ final class Values {
         try {
             return given == null ? otherwise : key.type().read(given);
         } catch (UnfitException e) {
-            fault(path, String.valueOf(e.getMessage()));
+            faults.add(place(path), path, e);
             return otherwise;
         }
     }

@@ -1,16 +1,11 @@
 package io.github.indexercoordinator.config;
 
-import java.io.StringReader;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -21,52 +16,46 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  * nested aliases can do harm.
  */
 final class YamlSource {
-    /** Problems in which the library repeats what it took for a name, though it may be an unquoted password. */
-    private static final Pattern NAMES_A_VALUE = Pattern.compile("(?i)\\b(alias|anchor|tag)");
-
     private final Document document;
+    private final Substitution substitution;
     private final Faults faults;
-    private final YamlValues values;
+    private final Purpose purpose;
 
-    YamlSource(Document document, Substitution substitution, Faults faults) {
+    YamlSource(Document document, Substitution substitution, Faults faults, Purpose purpose) {
         this.document = document;
+        this.substitution = substitution;
         this.faults = faults;
-        this.values = new YamlValues(substitution);
+        this.purpose = purpose;
     }
 
     void read(String text) {
         try {
-            Node root = new Yaml(new LoaderOptions()).compose(new StringReader(text));
-            section(root, "", "");
-        } catch (MarkedYAMLException e) {
-            faults.add(place(e.getProblemMark()), "", syntax(e));
-        } catch (YAMLException e) {
-            faults.add(document.file(), "", "is not YAML: it holds characters or a nesting that YAML does not allow");
+            section(YamlParser.parse(text, document.file()), "", "");
+        } catch (UnfitException e) {
+            faults.add(document.file(), "", e);
         }
     }
 
-    /** Without the library's snippet of the file, which could show a password. */
-    private static String syntax(MarkedYAMLException e) {
-        if (String.valueOf(e.getContext()).startsWith("expected a single document")) {
-            return "only one document may stand in the file; remove the line ---";
-        }
-        String problem = String.valueOf(e.getProblem());
-        return NAMES_A_VALUE.matcher(problem).find()
-                ? "is not YAML: a text that begins with *, & or ! must stand in quotes"
-                : "is not YAML: " + problem;
+    private YamlValues values(String path) {
+        return new YamlValues(document.file(), text -> substitution.apply(path, text));
     }
 
-    private void section(@Nullable Node node, String schemaPath, String path) {
-        if (node == null || YamlValues.isNull(node)) {
+    private void section(Node node, String schemaPath, String path) {
+        if (YamlValues.isNull(node)) {
             return;
         }
         if (!(node instanceof MappingNode mapping)) {
-            faults.add(place(node.getStartMark()), path, "must hold keys, such as \"" + example(schemaPath) + ": …\"");
+            faults.add(
+                    place(node.getStartMark()), path, "must contain keys, such as \"" + example(schemaPath) + ": …\"");
             return;
         }
         Map<String, Integer> lines = new HashMap<>();
-        for (NodeTuple entry : mapping.getValue()) {
-            entry(entry, schemaPath, path, lines);
+        try {
+            for (NodeTuple entry : values(path).merged(mapping)) {
+                entry(entry, schemaPath, path, lines);
+            }
+        } catch (UnfitException e) {
+            faults.add(place(node.getStartMark()), path, e);
         }
     }
 
@@ -76,7 +65,13 @@ final class YamlSource {
             faults.add(place, path, "a key must be a plain word");
             return;
         }
-        String name = key.getValue();
+        String name = Schema.namesIn(schemaPath).stream()
+                .filter(key.getValue()::equalsIgnoreCase)
+                .findFirst()
+                .orElse(key.getValue());
+        if (path.isEmpty() && name.startsWith("x-")) {
+            return; // A place to define anchors, as in Compose files.
+        }
         Integer first = lines.putIfAbsent(name, place.line());
         if (first != null) {
             faults.add(place, join(path, name), "is given twice, first on line " + first);
@@ -90,7 +85,7 @@ final class YamlSource {
     private void indexer(String id, Place place, Node node) {
         String path = join(Schema.INDEXERS, id);
         if (!id.matches(Schema.INDEXER_ID)) {
-            faults.add(place, path, "an indexer's id must be 1 to 64 letters, digits, '.', '_' or '-'");
+            faults.add(place, path, "a job name must be 1 to 64 letters, digits, '.', '_' or '-'");
             return;
         }
         document.indexers().put(id, place);
@@ -98,8 +93,9 @@ final class YamlSource {
     }
 
     private void known(String schemaPath, String path, Place place, Node node, String name, String section) {
-        if (Schema.isKey(schemaPath)) {
-            value(path, place, node);
+        Optional<Key<?>> key = Schema.key(schemaPath);
+        if (key.isPresent()) {
+            value(key.get(), path, place, node);
         } else if (Schema.isSection(schemaPath)) {
             section(node, schemaPath, path);
         } else {
@@ -107,19 +103,54 @@ final class YamlSource {
         }
     }
 
-    private void value(String path, Place place, Node node) {
+    private void value(Key<?> key, String path, Place place, Node node) {
+        ValueType.Form form = key.type().form();
         try {
-            document.values().put(path, values.of(place, node));
+            Given given = form == ValueType.Form.JSON_TREE
+                    ? values(path).tree(node)
+                    : values(path).of(place, node);
+            boolean resolved = checkReferences(key, path, place);
+            // Commands and their variables are free text, so they are still valid with an unresolved reference.
+            if (resolved
+                    || given instanceof Given.Entries
+                    || (given instanceof Given.Items && form == ValueType.Form.JSON_LIST)) {
+                document.values().put(path, given);
+            }
         } catch (UnfitException e) {
-            faults.add(place, path, String.valueOf(e.getMessage()));
+            faults.add(place, path, e);
+        }
+        if (form == ValueType.Form.JSON_LIST && YamlValues.splitsAnOption(node)) {
+            faults.warn(place, path, "YAML splits an option such as --stores=1,2 at each comma; put it in quotes");
         }
     }
 
+    /** Reports unset variables and returns whether there are none. */
+    private boolean checkReferences(Key<?> key, String path, Place place) {
+        List<String> unset = substitution.referencesIn(path).stream()
+                .filter(reference -> !reference.resolved())
+                .map(Substitution.Reference::name)
+                .toList();
+        for (String name : unset) {
+            String remedy = key.type().form() == ValueType.Form.JSON_LIST
+                    ? "write $${" + name + "} to leave it to the job's shell"
+                    : "write ${" + name + ":-default}, or $${ for a literal ${";
+            String message = "environment variable " + name + " is not set; set it, or " + remedy;
+            if (purpose.needs(key)) {
+                faults.add(place, path, message);
+            } else {
+                faults.warn(place, path, message);
+            }
+        }
+        return unset.isEmpty();
+    }
+
     private static String proposal(String name, String section, String path) {
-        Optional<String> near = NearestKey.to(name, section);
         String parent = path.substring(0, path.length() - name.length());
-        return near.map(it -> "did you mean " + (it.contains(".") ? it : parent + it) + "?")
-                .orElseGet(() -> "valid here: " + String.join(", ", Schema.namesIn(section)));
+        return NearestKey.inSection(name, section)
+                .map(near -> "did you mean " + parent + near + "?")
+                .orElseGet(() -> NearestKey.elsewhere(name)
+                                .map(near -> "did you mean " + near + "? Keys ")
+                                .orElse("") + "valid here: " + String.join(", ", Schema.namesIn(section)));
     }
 
     private static String example(String section) {
@@ -133,6 +164,6 @@ final class YamlSource {
     }
 
     private Place place(@Nullable Mark mark) {
-        return mark == null ? document.file() : document.file().atLine(mark.getLine() + 1);
+        return YamlParser.place(document.file(), mark);
     }
 }

@@ -1,19 +1,27 @@
 package io.github.indexercoordinator.config;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /** YAML's nodes as given values, references to the environment replaced. */
-record YamlValues(Substitution substitution) {
+record YamlValues(Place file, ValueType.ScalarReading<String> substitution) {
+    /** Also ends the descent into an alias that contains itself. */
+    private static final int MAX_DEPTH = 3;
+
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
     Given of(Place place, Node node) throws UnfitException {
@@ -23,9 +31,89 @@ record YamlValues(Substitution substitution) {
         if (node instanceof MappingNode mapping) {
             return new Given.Entries(place, entries(mapping));
         }
-        String text = text(node);
-        boolean quoted = !isPlain(node) && text.equals(((ScalarNode) node).getValue());
-        return new Given.Scalar(place, text, quoted);
+        return new Given.Scalar(place, text(node));
+    }
+
+    /** A value with nested lists and maps. */
+    Given tree(Node node) throws UnfitException {
+        return tree(node, MAX_DEPTH);
+    }
+
+    private Given tree(Node node, int depth) throws UnfitException {
+        Place place = YamlParser.place(file, node.getStartMark());
+        if (depth > 0 && node instanceof MappingNode mapping) {
+            Map<String, Given> entries = new LinkedHashMap<>();
+            for (NodeTuple entry : merged(mapping)) {
+                putOnce(
+                        entries,
+                        text(entry.getKeyNode()).toLowerCase(Locale.ROOT),
+                        tree(entry.getValueNode(), depth - 1));
+            }
+            return new Given.Mapping(place, entries);
+        }
+        if (depth > 0
+                && node instanceof SequenceNode sequence
+                && !sequence.getValue().stream().allMatch(ScalarNode.class::isInstance)) {
+            List<Given> items = new ArrayList<>();
+            for (Node item : sequence.getValue()) {
+                items.add(tree(item, depth - 1));
+            }
+            return new Given.Sequence(place, items);
+        }
+        return of(place, node);
+    }
+
+    /** A map's own entries, then those of its merge keys that no earlier entry overrides. */
+    List<NodeTuple> merged(MappingNode mapping) throws UnfitException {
+        List<NodeTuple> entries = new ArrayList<>();
+        merge(mapping, entries, new HashSet<>());
+        return entries;
+    }
+
+    private void merge(MappingNode mapping, List<NodeTuple> entries, Set<Node> visited) throws UnfitException {
+        if (!visited.add(mapping)) {
+            return;
+        }
+        Set<String> overridden = entries.stream().map(YamlValues::name).collect(Collectors.toSet());
+        List<Node> sources = new ArrayList<>();
+        for (NodeTuple entry : mapping.getValue()) {
+            if (entry.getKeyNode().getTag().equals(Tag.MERGE)) {
+                sources.addAll(
+                        entry.getValueNode() instanceof SequenceNode list
+                                ? list.getValue()
+                                : List.of(entry.getValueNode()));
+            } else if (!overridden.contains(name(entry))) {
+                entries.add(entry);
+            }
+        }
+        for (Node source : sources) {
+            if (!(source instanceof MappingNode map)) {
+                throw new UnfitException(
+                        YamlParser.place(file, source.getStartMark()), "<< must refer to a map, as in <<: *name");
+            }
+            merge(map, entries, visited);
+        }
+    }
+
+    private static String name(NodeTuple entry) {
+        return entry.getKeyNode() instanceof ScalarNode key ? key.getValue() : "";
+    }
+
+    private static <T> void putOnce(Map<String, T> entries, String name, T value) throws UnfitException {
+        if (entries.putIfAbsent(name, value) != null) {
+            throw new UnfitException(Types.quote(name) + " is given twice");
+        }
+    }
+
+    /** Whether a list contains an option such as {@code --stores=1,2}, which YAML splits at the comma. */
+    static boolean splitsAnOption(Node node) {
+        List<Node> items = node instanceof SequenceNode sequence ? sequence.getValue() : List.of();
+        return IntStream.range(1, items.size())
+                .anyMatch(i -> items.get(i - 1) instanceof ScalarNode option
+                        && isPlain(option)
+                        && option.getValue().matches("-.*=.+")
+                        && items.get(i).getStartMark().getIndex()
+                                == option.getEndMark().getIndex() + 1);
     }
 
     static boolean isNull(Node node) {
@@ -46,11 +134,8 @@ record YamlValues(Substitution substitution) {
 
     private Map<String, String> entries(MappingNode mapping) throws UnfitException {
         Map<String, String> entries = new LinkedHashMap<>();
-        for (NodeTuple entry : mapping.getValue()) {
-            String name = text(entry.getKeyNode());
-            if (entries.putIfAbsent(name, text(entry.getValueNode())) != null) {
-                throw new UnfitException(Types.quote(name) + " is given twice");
-            }
+        for (NodeTuple entry : merged(mapping)) {
+            putOnce(entries, text(entry.getKeyNode()), text(entry.getValueNode()));
         }
         return entries;
     }
@@ -58,15 +143,19 @@ record YamlValues(Substitution substitution) {
     private String text(Node node) throws UnfitException {
         if (!(node instanceof ScalarNode scalar)) {
             int line = node.getStartMark().getLine() + 1;
-            throw new UnfitException("must not hold lists or maps within, as on line " + line);
+            throw new UnfitException("has a nested list or map on line " + line
+                    + "; put quotes around text that contains brackets, braces or \": \"");
+        }
+        if (isNull(node) && node.getAnchor() != null) {
+            throw new UnfitException("a value that starts with & needs quotes");
         }
         if (isNull(node)) {
-            throw new UnfitException("has no value; write one (\"\" for an empty text) or remove the key");
+            throw new UnfitException("has no value; write one (\"\" for an empty string) or remove the key");
         }
         if (!node.getTag().startsWith("tag:yaml.org,2002:")
                 || node.getTag().getValue().endsWith(":binary")) {
-            throw new UnfitException("tags such as !name are not understood; remove it");
+            throw new UnfitException("tags such as !name are not supported; a value that starts with ! needs quotes");
         }
-        return substitution.apply(scalar.getValue());
+        return substitution.read(scalar.getValue());
     }
 }

@@ -3,21 +3,23 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.MysqlSettings;
+import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.Secret;
-import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
+import io.github.indexercoordinator.config.ServerUri;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Hides the configured secrets in what a command prints. */
-final class SecretMask implements UnaryOperator<String> {
+public final class SecretMask implements UnaryOperator<String> {
     /** Variables whose values are hidden; others hold words that are no secrets. */
     private static final Pattern SECRET = Pattern.compile("(?i)pass|pw|secret|token|key|credential|auth");
+
+    private static final Pattern LOGIN = Pattern.compile("://[^:/]*:([^/]*)@");
 
     // Hiding a shorter one would shred ordinary words.
     private static final int SHORTEST = 4;
@@ -39,9 +41,12 @@ final class SecretMask implements UnaryOperator<String> {
         secrets = Stream.concat(secrets.stream(), more.stream()).distinct().toList();
     }
 
-    static SecretMask of(Configuration configuration) {
+    public static SecretMask of(Configuration configuration) {
         Stream<Secret> keys = Stream.concat(
-                Stream.of(configuration.redis().password(), configuration.http().token()),
+                Stream.of(
+                        configuration.redis().password(),
+                        configuration.redis().sentinel().password(),
+                        configuration.http().token()),
                 configuration.mysql().map(MysqlSettings::password).stream());
         Stream<String> inAddresses = Stream.concat(
                         configuration.redis().uris().stream(), configuration.mysql().map(MysqlSettings::uri).stream())
@@ -50,17 +55,34 @@ final class SecretMask implements UnaryOperator<String> {
                 .flatMap(indexer -> indexer.environment().entrySet().stream())
                 .filter(variable -> SECRET.matcher(variable.getKey()).find())
                 .map(Map.Entry::getValue);
-        return new SecretMask(
-                Stream.concat(keys, Stream.concat(inAddresses, variables).map(Secret::new))
-                        .toList());
+        Stream<Secret> pings = configuration.indexers().values().stream()
+                .map(job -> job.policy().ping());
+        Stream<Secret> targets =
+                configuration.notifications().targets().stream().map(SecretMask::secretOf);
+        return new SecretMask(Stream.of(pings, targets, keys, inAddresses.map(Secret::new), variables.map(Secret::new))
+                .flatMap(Function.identity())
+                .filter(Secret::present)
+                .toList());
     }
 
-    /** What {@code redis://user:password@host} holds, as it is written there and as it is meant. */
+    private static Secret secretOf(NotifySettings.Target target) {
+        if (target instanceof NotifySettings.Webhook webhook) {
+            return webhook.url();
+        }
+        if (target instanceof NotifySettings.Slack slack) {
+            return slack.url();
+        }
+        return target instanceof NotifySettings.Mail mail
+                ? ServerUri.parse(mail.uri().value()).password()
+                : Secret.NONE;
+    }
+
+    /** The password in {@code redis://user:password@host}, both encoded and decoded. */
     private static Stream<String> passwordIn(String address) {
-        String user = Objects.requireNonNullElse(URI.create(address).getRawUserInfo(), "");
-        String password = user.contains(":") ? user.substring(user.indexOf(':') + 1) : "";
-        // A plus is no blank in an address, as it is in a form.
-        return Stream.of(password, URLDecoder.decode(password.replace("+", "%2B"), StandardCharsets.UTF_8));
+        Matcher login = LOGIN.matcher(address);
+        return login.find()
+                ? Stream.of(login.group(1), ServerUri.parse(address).password().value())
+                : Stream.empty();
     }
 
     @Override

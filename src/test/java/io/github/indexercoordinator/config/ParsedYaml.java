@@ -12,7 +12,7 @@ final class ParsedYaml {
     static Document document(String text) throws ConfigurationException {
         Document document = Document.empty(Place.file(Path.of("test.yaml")));
         Faults faults = new Faults();
-        new YamlSource(document, new Substitution(Map.of()), faults).read(text);
+        new YamlSource(document, new Substitution(Map.of()), faults, Purpose.NODE).read(text);
         faults.throwIfAny();
         return document;
     }

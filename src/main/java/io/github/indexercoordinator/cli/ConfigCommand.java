@@ -1,0 +1,64 @@
+package io.github.indexercoordinator.cli;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.config.ConfigurationYaml;
+import io.github.indexercoordinator.config.Purpose;
+import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.node.SecretMask;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** {@code config check} and {@code config show}. Neither contacts a lock store or a node. */
+@Command(name = "config", description = "Validates or prints the configuration.", synopsisSubcommandLabel = "COMMAND")
+final class ConfigCommand extends Subcommand {
+    private static final int UPCOMING_RUNS = 3;
+
+    ConfigCommand(CoordinatorCommand root) {
+        super(root);
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Validates the configuration offline and prints each schedule's next times.",
+                "Exits with 78 if a node would reject it. Warnings do not change the exit code."
+            })
+    void check() throws ConfigurationException {
+        Configuration configuration = load(Purpose.NODE);
+        int jobs = configuration.indexers().size();
+        say(configuration.file() + " is valid: " + jobs + (jobs == 1 ? " job" : " jobs") + ", hash "
+                + configuration.hash());
+        Instant now = Instant.now();
+        configuration
+                .indexers()
+                .forEach((id, job) -> job.schedule().ifPresent(schedule -> printUpcoming(id, schedule, now)));
+    }
+
+    @Command(name = "show", description = "Prints the effective configuration as YAML, with secrets masked.")
+    void show() throws ConfigurationException {
+        Configuration configuration = load(Purpose.CLIENT);
+        print(new ConfigurationYaml(configuration, SecretMask.of(configuration))
+                .render()
+                .lines()
+                .toList());
+    }
+
+    private Configuration load(Purpose purpose) throws ConfigurationException {
+        Configuration configuration = root.configuration(purpose);
+        configuration.warnings().forEach(warning -> note("warning: " + warning));
+        return configuration;
+    }
+
+    private void printUpcoming(String job, Schedule schedule, Instant now) {
+        DateTimeFormatter format = DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH)
+                .withZone(schedule.zone());
+        say(job + ": " + schedule.expression() + " (" + schedule.zone() + ")");
+        Stream.iterate(schedule.next(now), schedule::next)
+                .limit(UPCOMING_RUNS)
+                .forEach(slot -> say("  " + format.format(slot)));
+    }
+}

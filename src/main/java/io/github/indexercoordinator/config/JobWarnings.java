@@ -1,0 +1,53 @@
+package io.github.indexercoordinator.config;
+
+import java.util.regex.Pattern;
+
+/** Warns about jobs that are valid but behave differently from the crontab line they were probably copied from. */
+record JobWarnings(Values values, Substitution substitution) {
+    private static final Pattern SHELL_OPERATOR = Pattern.compile("&&?|\\|\\|?|<|[0-9&]?>>?(&[0-9]|\\s*[\\w./-]+)?");
+    private static final Pattern SET_AT_RUN_TIME = Pattern.compile(
+            "INDEXER_\\w+|BASH\\w*|PWD|OLDPWD|RANDOM|SECONDS|LINENO|PPID|E?UID|REPLY|OPTARG|PIPESTATUS|IFS");
+
+    void check(IndexerSettings job) {
+        job.schedule()
+                .ifPresent(schedule -> schedule.differencesFromCron()
+                        .forEach(difference -> values.warn(
+                                values.origin(job.id(), Schema.SCHEDULE),
+                                '"' + schedule.expression().toString() + "\" " + difference)));
+        if (job.schedule().isEmpty() && !job.policy().catchUp().isZero() && values.has(Schema.CATCH_UP.of(job.id()))) {
+            values.warn(Schema.CATCH_UP.of(job.id()), "has no effect without a schedule");
+        }
+        checkCommand(job, values.origin(job.id(), Schema.COMMAND));
+    }
+
+    private void checkCommand(IndexerSettings job, String path) {
+        String line = String.join(" ", job.command());
+        for (Substitution.Reference reference : substitution.referencesIn(path)) {
+            String name = reference.name();
+            if (job.environment().containsKey(name)
+                    || SET_AT_RUN_TIME.matcher(name).matches()
+                    || assigns(line, name)) {
+                values.warn(
+                        path,
+                        "${" + name + "} is replaced when the file is loaded, which hides the job's own variable;"
+                                + " write $${" + name + "} to leave it to the shell");
+            }
+        }
+        job.command().stream()
+                .filter(SHELL_OPERATOR.asMatchPredicate())
+                .findFirst()
+                .ifPresent(operator -> values.warn(
+                        path,
+                        Types.quote(operator)
+                                + " is passed as an ordinary argument; shell syntax needs sh -c: [sh, -c, 'LINE']"));
+        if (line.contains("\\%")) {
+            values.warn(path, "\\% is crontab's escape and is not removed here; write % alone");
+        }
+    }
+
+    private static boolean assigns(String line, String name) {
+        String assignment = "(?<![\\w-])" + name + "\\+?=";
+        String loopOrInput = "\\b(for|select|read|local|getopts)\\s([^;|&\\n]*\\s)?" + name + "\\b";
+        return Pattern.compile(assignment + "|" + loopOrInput).matcher(line).find();
+    }
+}

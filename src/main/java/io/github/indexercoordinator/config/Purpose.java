@@ -1,0 +1,30 @@
+package io.github.indexercoordinator.config;
+
+import java.util.regex.Pattern;
+
+/** Why the configuration is loaded. It decides which keys must have their {@code ${NAME}} variables set. */
+public enum Purpose {
+    /** Running a node, or checking the file for one. */
+    NODE,
+    /** A command that works with the lock stores but runs no configured job. */
+    CLIENT,
+    /** Sending a trigger, which works without a MySQL login. */
+    TRIGGER,
+    /** Sending a test notification. */
+    NOTIFY;
+
+    private static final Pattern CLIENT_KEYS = Pattern.compile(
+            "node|namespace|(redis|mysql|lock|triggers|events|history|magento)\\..*|door\\.socket|http\\.(host|port)"
+                    + "|indexers\\.\\*\\.(group|ttl|heartbeat|killGrace)");
+
+    boolean needs(Key<?> key) {
+        return switch (this) {
+            case NODE -> true;
+            case CLIENT -> CLIENT_KEYS.matcher(key.path()).matches();
+            case TRIGGER -> CLIENT.needs(key) && !key.equals(Schema.MYSQL_PASSWORD);
+            case NOTIFY ->
+                key.path().startsWith("notify.")
+                        || (CLIENT.needs(key) && !key.name().equals("password"));
+        };
+    }
+}

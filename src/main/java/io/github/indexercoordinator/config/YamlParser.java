@@ -1,0 +1,108 @@
+package io.github.indexercoordinator.config;
+
+import java.io.StringReader;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.ReaderException;
+
+/** Parses YAML into nodes. Errors never quote the text, which may contain passwords. */
+final class YamlParser {
+    private static final Pattern QUOTES_A_VALUE =
+            Pattern.compile("(?i)\\b(alias|anchor|tag)|cannot start any token|block scalar");
+    /** The library's default of 50 is too low for many jobs that share one anchor. */
+    private static final int MAX_ALIASES = 10_000;
+
+    private YamlParser() {}
+
+    /** The root node; a null scalar if the text is empty. */
+    static Node parse(String text, Place file) throws UnfitException {
+        StringBuilder yaml = new StringBuilder(text);
+        while (true) {
+            try {
+                return compose(yaml.toString(), file);
+            } catch (MarkedYAMLException e) {
+                if (!replaceSeparatorTab(yaml, e.getProblemMark())) {
+                    throw new UnfitException(place(file, e.getProblemMark()), "invalid YAML: " + explain(e));
+                }
+            } catch (ReaderException e) {
+                int line = text.substring(0, Math.max(0, text.indexOf(e.getCodePoint())))
+                        .split("\n", -1)
+                        .length;
+                throw new UnfitException(
+                        file.atLine(line),
+                        "invalid YAML: remove the control character U+%04X".formatted(e.getCodePoint()));
+            } catch (YAMLException e) {
+                throw new UnfitException(file, "invalid YAML: too many aliases or levels of nesting");
+            }
+        }
+    }
+
+    static Place place(Place file, @Nullable Mark mark) {
+        return mark == null ? file : file.atLine(mark.getLine() + 1);
+    }
+
+    private static Node compose(String text, Place file) throws UnfitException {
+        LoaderOptions options = new LoaderOptions();
+        options.setMaxAliasesForCollections(MAX_ALIASES);
+        Node root = new ScalarNode(Tag.NULL, "", null, null, ScalarStyle.PLAIN);
+        for (Node document : new Yaml(options).composeAll(new StringReader(text))) {
+            if (YamlValues.isNull(root)) {
+                root = document;
+            } else if (!YamlValues.isNull(document)) {
+                throw new UnfitException(
+                        place(file, document.getStartMark()),
+                        "the file must contain one YAML document; remove the --- above this line");
+            }
+        }
+        return root;
+    }
+
+    /** YAML allows tabs everywhere except as indentation, but the library rejects some of them. */
+    private static boolean replaceSeparatorTab(StringBuilder yaml, @Nullable Mark mark) {
+        int at = mark == null ? yaml.length() : yaml.offsetByCodePoints(0, mark.getIndex());
+        if (at >= yaml.length() || yaml.charAt(at) != '\t') {
+            return false;
+        }
+        String before = yaml.substring(yaml.lastIndexOf("\n", at) + 1, at);
+        String after = yaml.substring(at).lines().findFirst().orElse("").strip();
+        if (before.isBlank() && !after.isEmpty() && !after.startsWith("#")) {
+            return false;
+        }
+        yaml.setCharAt(at, ' ');
+        return true;
+    }
+
+    private static String explain(MarkedYAMLException e) {
+        String problem = String.valueOf(e.getProblem());
+        if (problem.contains("(TAB)")) {
+            return "indent with spaces, not tabs";
+        }
+        if (problem.contains("undefined alias")) {
+            return "this alias has no anchor above it; a value that starts with * needs quotes";
+        }
+        if (QUOTES_A_VALUE.matcher(e.getContext() + " " + problem).find()) {
+            return "a value that starts with one of * @ & ! % ` > | needs quotes, as in \"*/5 * * * *\"";
+        }
+        if (problem.contains("escape")) {
+            return "a backslash in double quotes starts an escape sequence; use single quotes";
+        }
+        if (problem.contains("mapping values are not allowed")) {
+            return "check the indentation, and put quotes around a value that contains \": \"";
+        }
+        if (problem.endsWith("but got {")) {
+            return "inside brackets or braces, a value that contains { or ${ needs quotes";
+        }
+        Mark start = e.getContextMark();
+        return problem
+                + (start == null ? "" : " (" + e.getContext() + " that starts on line " + (start.getLine() + 1) + ")");
+    }
+}
