@@ -21,8 +21,8 @@ final class Command implements GuardedProcess {
     /** When every store was told of its end. */
     private final World world;
 
-    private final Promise<Ending> ended = Promise.promise();
-    private final int life;
+    private Promise<Ending> ended = Promise.promise();
+    private int life;
     private GuardTerm term;
 
     Command(World world, Node node, String indexer, String token, long fence, boolean exec, GuardTerm first) {
@@ -66,6 +66,20 @@ final class Command implements GuardedProcess {
         world.at(Math.min(micros(term.killBy()), world.now() + patience), () -> end(false));
     }
 
+    /** Connects the command to the node's current life, which has resumed its lease. */
+    void reattach(GuardTerm renewed) {
+        life = node.life();
+        term = renewed;
+        ended = Promise.promise();
+        if (!works()) {
+            reportEnd();
+        }
+    }
+
+    private void reportEnd() {
+        world.at(world.now(), () -> node.run(life, () -> ended.tryComplete(new Ending(byItself ? 0 : 143, byItself))));
+    }
+
     private void guard() {
         long stopAt = micros(term.stopAt());
         if (!works()) {
@@ -83,7 +97,7 @@ final class Command implements GuardedProcess {
             endedAt = world.now();
             byItself = natural;
             world.tell("  end of %s%s", token, natural ? "" : ", ended from outside");
-            world.at(world.now(), () -> node.run(life, () -> ended.complete(new Ending(natural ? 0 : 143, natural))));
+            reportEnd();
         }
     }
 

@@ -52,6 +52,13 @@ final class Findings {
         return counts.getOrDefault(what, 0L);
     }
 
+    long startingWith(String prefix) {
+        return counts.keySet().stream()
+                .filter(what -> what.startsWith(prefix))
+                .mapToLong(this::of)
+                .sum();
+    }
+
     /** What must never happen, with seeds that show it; empty: nothing. */
     List<String> faults() {
         return lines().stream().filter(line -> line.startsWith("FAULT")).toList();

@@ -24,6 +24,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     static final List<Fleet> ALL = List.of(
             of("redis"),
             of("redis,queue"),
+            of("redis,exec,resume"),
             of("mysql"),
             of("mysql,queue"),
             of("redis+mysql"),
@@ -32,11 +33,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis+mysql!,queue"),
             of("redis+mysql,queue,calm"),
             of("redis+mysql,exec"),
-            of("redis+mysql!,queue,exec"),
+            of("redis+mysql!,queue,exec,resume"),
             of("redis+mysql,queue,jump"),
             of("redlock3"),
             of("redlock3,queue"),
-            of("redlock5,queue,exec"),
+            of("redlock5,queue,exec,resume"),
             of("redlock3,queue,jump"));
 
     static Fleet of(String name) {
@@ -63,6 +64,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether programs hold the locks by {@code exec}. */
     boolean execs() {
         return name.contains("exec");
+    }
+
+    /** Whether an exec survives the death of its node, which resumes the lease after a restart. */
+    boolean resumes() {
+        return name.contains("resume");
     }
 
     /** Whether clocks of stores are set forward and back by many seconds. */

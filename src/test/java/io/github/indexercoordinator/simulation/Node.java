@@ -10,6 +10,7 @@ import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.FanOutPublisher;
 import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A node of the fleet: the product's own classes, one set for each life, on a host that can be killed and frozen. */
 final class Node {
@@ -123,10 +125,39 @@ final class Node {
         indexers = made;
         links.stream().map(Link::server).filter(server -> server.announces).forEach(this::unsubscribed);
         made.values().forEach(Indexer::start);
+        running().filter(this::survivesRestart).toList().forEach(this::resume);
     }
 
     /** Somebody runs a command here under the locks of an indexer. */
     void exec(String indexer) {
+        exec(indexer, Optional.empty(), this::launch);
+    }
+
+    private void resume(Command survivor) {
+        exec(survivor.indexer, Optional.of(survivor.token), (command, term, output) -> {
+            checker.resumed(survivor, Long.parseLong(command.environment().getOrDefault("INDEXER_FENCE", "0")));
+            survivor.reattach(term);
+            return survivor;
+        });
+    }
+
+    /** Random faults rarely hit a running exec, so half of them get a restart of their own. */
+    private void restart() {
+        checker.fault();
+        world.tell("RESTART of node %d", id);
+        die();
+        world.after(world.upTo(3000 * MS), this::start);
+    }
+
+    private boolean survivesRestart(Command command) {
+        return command.exec && fleet.resumes();
+    }
+
+    private Stream<Command> running() {
+        return checker.commands().filter(command -> command.node == this && command.works());
+    }
+
+    private void exec(String indexer, Optional<String> resumed, CommandLauncher launcher) {
         int now = life;
         IndexerSettings terms = settings(indexer);
         new Exec(
@@ -138,16 +169,16 @@ final class Node {
                                 Duration.ofSeconds(20),
                                 Duration.ofSeconds(20),
                                 RunInfo.exec("n" + id),
-                                /* resumes= */ false),
+                                resumed.isPresent()),
                         new Exec.Host(
                                 stores(),
                                 ofExecs.computeIfAbsent(now + indexer, first -> new Memory()),
-                                this::launch,
+                                launcher,
                                 timers(),
                                 clock(),
                                 wallClock(),
                                 world.random,
-                                this::token,
+                                () -> resumed.orElseGet(this::token),
                                 task -> run(now, task)),
                         new Exec.Listener() {
                             @Override
@@ -166,9 +197,7 @@ final class Node {
 
     void die() {
         dead = true;
-        checker.commands()
-                .filter(command -> command.node == this && command.works())
-                .forEach(Command::orphaned);
+        running().filter(command -> !survivesRestart(command)).forEach(Command::orphaned);
     }
 
     Indexer indexer(String name) {
@@ -270,6 +299,9 @@ final class Node {
                 command.streams() == GuardedCommand.Streams.INHERITED,
                 first);
         checker.started(started);
+        if (survivesRestart(started) && world.chance(0.5)) {
+            after(world.upTo(2000 * MS), this::restart);
+        }
         return started;
     }
 

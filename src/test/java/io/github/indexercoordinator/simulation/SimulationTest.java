@@ -1,15 +1,20 @@
 package io.github.indexercoordinator.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The classes that decide, race, hold and run, through many faults. {@code scripts/simulate} has more, and tells a single schedule. */
 final class SimulationTest {
     private static final int SCHEDULES = 2_000;
+
+    /** Documented exceptions must stay rare: at most this many per 100 schedules. */
+    private static final Map<String, Integer> CEILINGS = Map.of("overlap", 4, "trigger lost", 2, "fence not larger", 1);
 
     static List<Fleet> fleets() {
         return Fleet.ALL;
@@ -23,6 +28,10 @@ final class SimulationTest {
         Findings found = Simulate.found(fleet, 1, schedules);
         assertEquals(List.of(), found.faults());
         assertEquals(schedules, found.of("schedules"));
+        assertThat(found.of("resumed runs") > 0).isEqualTo(fleet.resumes());
+        CEILINGS.forEach((prefix, percent) -> assertThat(100 * found.startingWith(prefix))
+                .as("%s: %s", prefix, found.lines())
+                .isLessThanOrEqualTo((long) percent * schedules));
         assertTrue(found.of("runs") > schedules, () -> "hardly anything was run: " + found.lines());
         assertTrue(
                 500 * found.of("unneeded run, without a fault") <= found.of("runs"),
