@@ -17,7 +17,6 @@
     <archunit.version>1.4.2</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe-core.version>4.6.3</axe-core.version>
-    <cron-utils.version>9.2.1</cron-utils.version>
     <embedded-redis.version>1.4.4</embedded-redis.version>
     <errorprone.version>2.42.0</errorprone.version>
     <!-- Those that have a script of their own. -->
@@ -79,11 +78,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
-      <version>${cron-utils.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -68,7 +69,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         TriggerRequest request = request();
-        Configuration configuration = root.configuration();
+        Configuration configuration = root.configuration(Purpose.TRIGGER);
         request = request.of(NamedIndexers.check(indexers, configuration));
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.config;
 
-import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.temporal.ChronoUnit;
-import java.util.BitSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -25,43 +25,13 @@ public final class CronExpression {
             "@monthly", "0 0 1 * *",
             "@yearly", "0 0 1 1 *",
             "@annually", "0 0 1 1 *");
-    /** Every date falls on every weekday within this many years. */
-    static final int CALENDAR_CYCLE_YEARS = 28;
-
-    static final LocalDate CYCLE_START = LocalDate.of(2000, 1, 1);
 
     private final String text;
-    private final Field minute;
-    private final Field hour;
-    private final Field day;
-    private final Field month;
-    private final Field weekday;
+    private final List<CronPattern> alternatives;
 
-    private record Field(String text, BitSet values) {
-        static Field parse(CronField kind, String text) throws UnfitException {
-            return new Field(text, kind.parse(text));
-        }
-
-        boolean contains(int value) {
-            return values.get(value);
-        }
-
-        boolean isUnrestricted() {
-            return text.equals("*") || text.equals("*/1");
-        }
-
-        boolean startsWithStar() {
-            return text.startsWith("*");
-        }
-    }
-
-    private CronExpression(String text, String[] fields) throws UnfitException {
+    private CronExpression(String text, List<CronPattern> alternatives) {
         this.text = text;
-        minute = Field.parse(CronField.MINUTE, fields[0]);
-        hour = Field.parse(CronField.HOUR, fields[1]);
-        day = Field.parse(CronField.DAY, fields[2]);
-        month = Field.parse(CronField.MONTH, fields[3]);
-        weekday = Field.parse(CronField.WEEKDAY, fields[4]);
+        this.alternatives = List.copyOf(alternatives);
     }
 
     /** An expression as written; none where the text is empty. */
@@ -78,19 +48,35 @@ public final class CronExpression {
         return text.isEmpty() ? Optional.empty() : Optional.of(parse(text));
     }
 
+    /** Beyond cron's syntax, version 0.1.0 accepted alternatives of whole expressions (||) and of fields (|). */
     static CronExpression parse(String text) throws UnfitException {
-        String[] fields = NICKNAMES
-                .getOrDefault(text.toLowerCase(Locale.ROOT), text)
-                .replace('?', '*')
-                .split(" ", -1);
-        if (fields.length != CronField.values().length) {
-            throw new UnfitException(explainFieldCount(fields));
+        List<CronPattern> alternatives = new ArrayList<>();
+        for (String line : text.split(" ?\\|\\| ?", -1)) {
+            String[] fields = NICKNAMES
+                    .getOrDefault(line.toLowerCase(Locale.ROOT), line)
+                    .replace('?', '*')
+                    .split(" ", -1);
+            if (fields.length != CronField.values().length) {
+                throw new UnfitException(explainFieldCount(fields));
+            }
+            int count = Stream.of(fields)
+                    .mapToInt(field -> field.split("\\|", -1).length)
+                    .max()
+                    .orElseThrow();
+            for (int i = 0; i < count; i++) {
+                alternatives.add(new CronPattern(alternative(fields, i, count)));
+            }
         }
-        CronExpression expression = new CronExpression(text, fields);
-        if (calendarCycle().noneMatch(expression::matches)) {
-            throw new UnfitException(Types.quote(text) + " never runs because that date does not exist");
-        }
-        return expression;
+        return new CronExpression(text, alternatives);
+    }
+
+    private static String[] alternative(String[] fields, int index, int count) {
+        return Stream.of(fields)
+                .map(field -> {
+                    String[] choices = field.split("\\|", -1);
+                    return choices.length == count ? choices[index] : field;
+                })
+                .toArray(String[]::new);
     }
 
     private static String explainFieldCount(String[] fields) {
@@ -108,58 +94,21 @@ public final class CronExpression {
                 + fields.length + (fields.length > 5 ? "; leave out seconds, year, user and command" : "");
     }
 
-    private static Stream<LocalDate> calendarCycle() {
-        return CYCLE_START.datesUntil(CYCLE_START.plusYears(CALENDAR_CYCLE_YEARS));
-    }
-
     /** The first matching minute after the given time. */
     LocalDateTime next(LocalDateTime after) {
-        LocalDateTime time = after.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
-        while (true) {
-            if (!matches(time.toLocalDate())) {
-                time = time.truncatedTo(ChronoUnit.DAYS).plusDays(1);
-            } else if (!hour.contains(time.getHour())) {
-                time = time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
-            } else if (!minute.contains(time.getMinute())) {
-                time = time.plusMinutes(1);
-            } else {
-                return time;
-            }
-        }
-    }
-
-    private boolean matches(LocalDate date) {
-        return (day.isUnrestricted() || weekday.isUnrestricted()) ? matchesBothDays(date) : matchesEitherDay(date);
-    }
-
-    private boolean matchesBothDays(LocalDate date) {
-        return month.contains(date.getMonthValue())
-                && day.contains(date.getDayOfMonth())
-                && weekday.contains(date.getDayOfWeek().getValue());
-    }
-
-    private boolean matchesEitherDay(LocalDate date) {
-        return month.contains(date.getMonthValue())
-                && (day.contains(date.getDayOfMonth())
-                        || weekday.contains(date.getDayOfWeek().getValue()));
-    }
-
-    /** Debian's cron requires both day fields to match as soon as one starts with a star, even with a step. */
-    boolean cronSelectsDifferentDays() {
-        return !day.isUnrestricted()
-                && !weekday.isUnrestricted()
-                && (day.startsWithStar() || weekday.startsWithStar())
-                && calendarCycle().anyMatch(date -> matchesEitherDay(date) != matchesBothDays(date));
+        return alternatives.stream()
+                .map(pattern -> pattern.next(after))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /** Whether it describes an interval instead of times of day. */
     boolean everyHour() {
-        return hour.startsWithStar();
+        return alternatives.get(0).everyHour();
     }
 
-    /** Debian's cron also treats a star in the minute field as an interval. */
-    boolean isIntervalOnlyForCron() {
-        return minute.startsWithStar() && !everyHour();
+    List<CronPattern> alternatives() {
+        return alternatives;
     }
 
     @Override

@@ -15,7 +15,7 @@ enum CronField {
     WEEKDAY(0, 7, "sunday monday tuesday wednesday thursday friday saturday");
 
     private static final Pattern ELEMENT =
-            Pattern.compile("(?:\\*|(?<from>\\w+)(?:-(?<to>\\w+))?)(?:/(?<step>[0-9]{1,9}))?");
+            Pattern.compile("(?:\\*|(?=/)|\\+?(?<from>\\w+)(?:-(?<to>\\w+))?)(?:/(?<step>[0-9]{1,9}))?");
 
     private final int min;
     private final int max;
@@ -52,7 +52,7 @@ enum CronField {
         } else if (element.group("from") != null && element.group("step") == null) {
             to = from;
         }
-        if (this == WEEKDAY && from > to) {
+        if (this == WEEKDAY && (from > to || text.startsWith("7/"))) {
             // Sunday can start or end a range, whichever way it is written.
             from = from == 7 ? 0 : from;
             to = to == 0 && from > 0 ? 7 : to;

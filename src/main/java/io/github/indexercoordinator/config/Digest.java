@@ -19,7 +19,7 @@ public final class Digest {
             byte[] digest = MessageDigest.getInstance(algorithm).digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalArgumentException("not every Java has " + algorithm, e);
+            throw new IllegalArgumentException("unsupported digest algorithm " + algorithm, e);
         }
     }
 }

@@ -37,7 +37,7 @@ final class EnvironmentSource {
             faults.add(
                     place,
                     target.path(),
-                    "could as well be " + candidates.get(1).path() + "; set them in the file");
+                    "this variable also matches " + candidates.get(1).path() + "; set both keys in the file");
             return;
         }
         try {

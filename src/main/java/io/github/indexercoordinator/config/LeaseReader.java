@@ -57,7 +57,8 @@ record LeaseReader(Values values, SlowestStore slowest) {
                     blamed(section),
                     "heartbeat " + show(heartbeat) + " + " + slowest.key() + " "
                             + show(slowest.commandTimeout()) + " + killGrace " + show(killGrace) + " = " + show(needed)
-                            + " must be less than the ttl " + show(ttl) + ", for work is ended before its lease ends");
+                            + " must be less than the ttl " + show(ttl)
+                            + ", so that a job can be killed before its lease expires");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -199,22 +198,22 @@ final class MagentoReader {
             List<String> warnings = new ArrayList<>();
             for (String uri : values.get(Schema.REDIS_URIS)) {
                 uses.stream()
-                        .filter(use -> !StoreUri.isUnixSocket(uri) && sameServer(URI.create(uri), use))
-                        .forEach(use -> warnings.add(warning(URI.create(uri), use)));
+                        .filter(use -> !StoreUri.isUnixSocket(uri) && sameServer(ServerUri.parse(uri), use))
+                        .forEach(use -> warnings.add(warning(ServerUri.parse(uri), use)));
             }
             return warnings;
         }
 
-        private static boolean sameServer(URI ours, Installation.RedisUse use) {
-            int port = ours.getPort() < 0 ? USUAL_PORT : ours.getPort();
-            return port == use.port() && host(ours.getHost()).equalsIgnoreCase(host(use.host()));
+        private static boolean sameServer(ServerUri ours, Installation.RedisUse use) {
+            int port = ours.portOr(USUAL_PORT);
+            return port == use.port() && host(ours.host()).equalsIgnoreCase(host(use.host()));
         }
 
         private static String host(String name) {
             return THIS_HOST.contains(name) ? "localhost" : name;
         }
 
-        private static String warning(URI ours, Installation.RedisUse use) {
+        private static String warning(ServerUri ours, Installation.RedisUse use) {
             String kept = "redis.uris: Magento keeps its " + use.what() + " in database " + use.database() + " of "
                     + use.host() + ":" + use.port();
             return database(ours) == use.database()
@@ -225,8 +224,8 @@ final class MagentoReader {
                             + " maxmemory-policy must be noeviction (see \"doctor\")";
         }
 
-        private static int database(URI ours) {
-            String path = ours.getPath().replace("/", "");
+        private static int database(ServerUri ours) {
+            String path = ours.path().replace("/", "");
             return path.isEmpty() ? 0 : Integer.parseInt(path);
         }
     }

@@ -34,7 +34,7 @@ record MysqlReader(Values values, NamedFiles files) {
         if (settings.required() && values.get(Schema.REDIS_TOPOLOGY) == Topology.REDLOCK) {
             values.fault(
                     Schema.MYSQL_REQUIRED.path(),
-                    "has no effect with topology redlock: MySQL keeps no locks then; remove it");
+                    "has no effect with topology redlock, which keeps no locks in MySQL; remove it");
         }
         if (settings.tls().hasFiles() && !StoreUri.MYSQL.encrypted(settings.uri())) {
             values.fault(Schema.MYSQL_URI.path(), "mysql.tls has no effect on mysql://; write mysqls://");
@@ -51,19 +51,20 @@ record MysqlReader(Values values, NamedFiles files) {
                 .filter(path -> values.has(path) && values.sound(Schema.MYSQL_URI.path()))
                 .findFirst()
                 .ifPresent(path -> values.fault(
-                        path, "has no effect without " + Schema.MYSQL_URI.path() + "; write that too, or remove this"));
+                        path, "has no effect without " + Schema.MYSQL_URI.path() + "; set it or remove this key"));
     }
 
     private void checkPassword(MysqlSettings settings) {
         if (settings.password().present() && StoreUri.holdsPassword(settings.uri())) {
-            values.fault(Schema.MYSQL_URI.path(), "holds a password, and another is given beside it; keep one of them");
+            values.fault(
+                    Schema.MYSQL_URI.path(),
+                    "contains a password, but mysql.password or passwordFile is also set; remove one of them");
         }
     }
 
     private void checkLockName(MysqlSettings settings) {
         if (!settings.lockName().contains(KEY)) {
-            values.fault(
-                    Schema.MYSQL_LOCK_NAME.path(), "must contain " + KEY + ", or all indexers would share one lock");
+            values.fault(Schema.MYSQL_LOCK_NAME.path(), "must contain " + KEY + ", or all jobs would share one lock");
             return;
         }
         String key = values.get(Schema.NAMESPACE) + values.get(Schema.LOCK_KEY_PREFIX);
@@ -73,8 +74,8 @@ record MysqlReader(Values values, NamedFiles files) {
                     values.has(Schema.LOCK_KEY_PREFIX.path())
                             ? Schema.LOCK_KEY_PREFIX.path()
                             : Schema.MYSQL_LOCK_NAME.path(),
-                    "gives GET_LOCK names that Magento takes itself, so a command would wait for its own lock;"
-                            + " let them begin otherwise than with indexer_lock_, INDEXER, MVIEW or CRON_");
+                    "produces GET_LOCK names that Magento also uses, so a job would wait for its own lock;"
+                            + " use a prefix other than indexer_lock_, INDEXER, MVIEW or CRON_");
         }
     }
 }

@@ -2,7 +2,6 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.RedisSettings.Sentinel;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
-import java.net.URI;
 import java.util.List;
 
 /** The section {@code redis}, with the contradictions it can hold. */
@@ -28,6 +27,15 @@ record RedisReader(Values values, NamedFiles files) {
                 values.fault(Schema.REDIS_URIS.path(), "redis.tls has no effect on redis://; write rediss://");
             }
         }
+        if (tls.verifyHost()
+                && settings.uris().stream()
+                        .filter(StoreUri.REDIS::encrypted)
+                        .anyMatch(uri -> ServerUri.parse(uri).host().contains("_"))) {
+            values.fault(
+                    Schema.REDIS_URIS.path(),
+                    "a TLS certificate cannot be verified for a host name with an underscore;"
+                            + " use a different name or set redis.tls.verifyHost: false");
+        }
         return settings;
     }
 
@@ -52,10 +60,10 @@ record RedisReader(Values values, NamedFiles files) {
         } else if (topology == Topology.SENTINEL) {
             checkSentinels(uris, master);
         } else if (!master.isEmpty()) {
-            values.fault(Schema.REDIS_SENTINEL_MASTER.path(), "has an effect with topology sentinel only");
+            values.fault(Schema.REDIS_SENTINEL_MASTER.path(), "requires topology sentinel");
         } else if (topology == Topology.CLUSTER
-                && uris.stream().anyMatch(uri -> !URI.create(uri).getPath().matches("/?0?"))) {
-            values.fault(Schema.REDIS_URIS.path(), "a cluster has no database but 0");
+                && uris.stream().anyMatch(uri -> !ServerUri.parse(uri).path().matches("/?0?"))) {
+            values.fault(Schema.REDIS_URIS.path(), "Redis Cluster supports only database 0");
         } else if (topology == Topology.REDLOCK) {
             checkMembers(uris);
         } else if (topology == Topology.STANDALONE && uris.size() > 1) {
@@ -68,10 +76,15 @@ record RedisReader(Values values, NamedFiles files) {
             values.fault(
                     Schema.REDIS_URIS.path(),
                     "topology redlock takes 3, 5 or 7 independent servers, not " + uris.size()
-                            + (uris.size() % 2 == 0 ? ": an even number survives no more than one server fewer" : ""));
+                            + (uris.size() % 2 == 0 ? ": an even number adds no fault tolerance" : ""));
         }
-        if (uris.stream().map(URI::create).map(URI::getAuthority).distinct().count() < uris.size()) {
-            values.fault(Schema.REDIS_URIS.path(), "topology redlock takes each server once");
+        if (uris.stream()
+                        .map(ServerUri::parse)
+                        .map(uri -> uri.host() + ":" + uri.portOr(6379))
+                        .distinct()
+                        .count()
+                < uris.size()) {
+            values.fault(Schema.REDIS_URIS.path(), "lists a server twice; topology redlock needs independent servers");
         }
     }
 
@@ -79,20 +92,20 @@ record RedisReader(Values values, NamedFiles files) {
         if (master.isEmpty()) {
             values.fault(
                     Schema.REDIS_SENTINEL_MASTER.path(),
-                    "must be given with topology sentinel: the name in \"sentinel monitor NAME …\"");
+                    "is required with topology sentinel: the name in \"sentinel monitor NAME …\"");
         }
-        if (uris.stream().map(URI::create).anyMatch(uri -> uri.getPort() < 0)) {
+        if (uris.stream().map(ServerUri::parse).anyMatch(uri -> uri.port() < 0)) {
             values.fault(Schema.REDIS_URIS.path(), "must name the sentinels' ports, usually 26379");
         }
         if (uris.stream()
-                        .map(URI::create)
-                        .map(uri -> uri.getScheme() + uri.getPath())
+                        .map(ServerUri::parse)
+                        .map(uri -> uri.scheme() + uri.path())
                         .distinct()
                         .count()
                 > 1) {
             values.fault(
                     Schema.REDIS_URIS.path(),
-                    "must agree in rediss:// and in the number of the database, for they are those of the servers too");
+                    "must all have the same scheme and database number, which also apply to the primary");
         }
     }
 }

@@ -39,11 +39,11 @@ public record Schedule(CronExpression expression, ZoneId zone) {
     /** How Debian's cron would run this expression differently; empty if it would not. */
     List<String> differencesFromCron() {
         List<String> differences = new ArrayList<>();
-        if (expression.cronSelectsDifferentDays()) {
+        if (expression.alternatives().stream().anyMatch(CronPattern::cronSelectsDifferentDays)) {
             differences.add("runs when either the day or the weekday matches, but cron would require both;"
                     + " to keep cron's meaning, restrict one field and test the other in the command");
         }
-        if (expression.isIntervalOnlyForCron()
+        if (expression.alternatives().stream().anyMatch(CronPattern::isIntervalOnlyForCron)
                 && zone.getRules().getTransitionRules().stream().anyMatch(this::runsDuring)) {
             differences.add("differs from cron at daylight saving changes in " + zone
                     + ": a repeated hour runs once (cron: twice)"
@@ -53,8 +53,8 @@ public record Schedule(CronExpression expression, ZoneId zone) {
     }
 
     private boolean runsDuring(ZoneOffsetTransitionRule rule) {
-        return IntStream.range(0, CronExpression.CALENDAR_CYCLE_YEARS)
-                .mapToObj(year -> rule.createTransition(CronExpression.CYCLE_START.getYear() + year))
+        return IntStream.range(0, CronPattern.CALENDAR_CYCLE_YEARS)
+                .mapToObj(year -> rule.createTransition(CronPattern.CYCLE_START.getYear() + year))
                 .anyMatch(change -> {
                     LocalDateTime start = change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter();
                     return expression

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,6 +14,7 @@ record StoreUri(String scheme, String expected) {
     static final StoreUri MYSQL =
             new StoreUri("mysql", "must be like mysql://user@host:3306/magento, or mysqls:// for TLS");
 
+    private static final String DATABASE_PATH = "/([\\p{L}\\w.~!$&'()*+,;=:@-]|%\\p{XDigit}{2}){1,64}";
     private static final String SOCKET_PATH = "/([\\w./~+=,:-]|%\\p{XDigit}{2}){1,107}";
 
     static ValueType<List<String>> redis() {
@@ -44,20 +44,23 @@ record StoreUri(String scheme, String expected) {
     }
 
     private static List<String> redis(List<String> uris) throws UnfitException {
-        for (int i = 0; i < uris.size(); i++) {
-            String entry = "entry " + (i + 1) + " ";
-            if (isUnixSocket(uris.get(i))) {
-                checkRedisSocket(entry, uris.get(i));
-                continue;
-            }
-            URI uri = REDIS.read(entry, uris.get(i));
-            boolean more = uri.getRawQuery() != null || uri.getRawFragment() != null;
-            if (more || !uri.getRawPath().matches("/?|/[0-9]{1,5}")) {
-                throw new UnfitException(entry + "must end with the number of a database, such as /0"
-                        + (more ? "; in a password write # as %23 and ? as %3F, or set redis.password" : ""));
-            }
+        List<String> normalized = new ArrayList<>();
+        for (String uri : uris) {
+            normalized.add(redis("entry " + (normalized.size() + 1) + " ", uri));
         }
-        return uris;
+        return List.copyOf(normalized);
+    }
+
+    private static String redis(String entry, String text) throws UnfitException {
+        if (isUnixSocket(text)) {
+            checkRedisSocket(entry, text);
+            return text;
+        }
+        ServerUri uri = REDIS.read(entry, text);
+        if (!uri.path().matches("/?|/[0-9]{1,5}")) {
+            throw invalidPath(uri, entry + "must end with the number of a database, such as /0");
+        }
+        return uri.encoded();
     }
 
     static boolean isUnixSocket(String redisUri) {
@@ -71,8 +74,8 @@ record StoreUri(String scheme, String expected) {
         }
     }
 
-    private static void checkMysqlSocket(URI uri) throws UnfitException {
-        if (!uri.getRawQuery().matches("socket=" + SOCKET_PATH) || MYSQL.encrypted(uri.toString())) {
+    private static void checkMysqlSocket(ServerUri uri) throws UnfitException {
+        if (!uri.path().matches(DATABASE_PATH + "\\?socket=" + SOCKET_PATH) || MYSQL.encrypted(uri.encoded())) {
             throw new UnfitException("must be like mysql://user@localhost/magento?socket=/run/mysqld/mysqld.sock,"
                     + " with an absolute path and without TLS");
         }
@@ -82,41 +85,33 @@ record StoreUri(String scheme, String expected) {
         if (text.isEmpty()) {
             return text;
         }
-        URI uri = MYSQL.read("", text);
-        if (uri.getUserInfo() == null) {
+        ServerUri uri = MYSQL.read("", text);
+        if (uri.user().isEmpty()) {
             throw new UnfitException(MYSQL.expected + "; the user is missing");
         }
-        boolean socket = String.valueOf(uri.getRawQuery()).startsWith("socket=");
-        if (socket) {
+        if (!uri.path().matches(DATABASE_PATH + "(\\?socket=.*)?")) {
+            throw invalidPath(uri, "must end with the name of the database, such as /magento");
+        }
+        if (uri.path().contains("?")) {
             checkMysqlSocket(uri);
         }
-        if (!uri.getRawPath().matches("/[^/]{1,64}")
-                || (uri.getRawQuery() != null && !socket)
-                || uri.getRawFragment() != null) {
-            throw new UnfitException("must end with the name of the database, such as /magento");
-        }
-        return text;
+        return uri.encoded();
     }
 
-    /** @param entry which of several it is, as the beginning of a message */
-    private URI read(String entry, String text) throws UnfitException {
-        URI uri;
-        try {
-            uri = new URI(text);
-        } catch (URISyntaxException e) {
-            // The exception's own text holds the address, and so the password.
-            throw new UnfitException(
-                    entry + expected + "; in a user or password, write characters like / # % @ : in percent encoding");
-        }
-        if (uri.isOpaque() || !String.valueOf(uri.getScheme()).matches(scheme + "s?")) {
+    /** An @ in the path is usually the end of a password that contains both @ and /. */
+    private static UnfitException invalidPath(ServerUri uri, String message) {
+        return new UnfitException(uri.path().contains("@") ? message + "; " + ServerUri.ESCAPE_HINT : message);
+    }
+
+    /** @param entry the start of an error message, naming the list entry */
+    private ServerUri read(String entry, String text) throws UnfitException {
+        if (!text.strip().matches("(?is)" + scheme + "s?://.*")) {
             throw new UnfitException(entry + expected);
         }
-        if (uri.getHost() == null) {
-            throw new UnfitException(entry + expected + "; a host name holds letters, digits, dots and hyphens only");
+        try {
+            return ServerUri.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new UnfitException(entry + "is invalid: " + e.getMessage());
         }
-        if (uri.getPort() == 0 || uri.getPort() > 65_535) {
-            throw new UnfitException(entry + "must have a port from 1 to 65535");
-        }
-        return uri;
     }
 }

@@ -18,11 +18,11 @@ public final class StrangersFile {
     /**
      * What is in it.
      *
-     * @throws IOException if it cannot be read, is no ordinary file, or too large for one; names it
+     * @throws IOException if it cannot be read, is not a regular file, or too large for one; names it
      */
     public static byte[] bytes(Path file) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new IOException(file + " is no ordinary file");
+            throw new IOException(file + " is not a regular file");
         }
         try (InputStream in = Files.newInputStream(file)) {
             long size = Files.size(file);

@@ -82,7 +82,7 @@ final class Variables {
         boolean kubernetes = unread.stream()
                 .anyMatch(name -> environment.getOrDefault(name, "").startsWith(KUBERNETES));
         return kubernetes
-                ? "; Kubernetes makes those with tcp:// from services: write enableServiceLinks: false into the pod"
+                ? "; Kubernetes generates the tcp:// values from services: set enableServiceLinks: false on the pod"
                 : "";
     }
 }

@@ -9,6 +9,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -376,5 +377,10 @@ final class Link<S extends Link.Session> {
             session.lose(cause);
         }
         fail(cause);
+    }
+
+    /** Resolves a host name with the non-blocking resolver that Vert.x uses for its own connections. */
+    static Future<InetAddress> resolve(Vertx vertx, String host) {
+        return ((VertxInternal) vertx).nameResolver().resolve(host);
     }
 }

@@ -2,12 +2,13 @@ package io.github.indexercoordinator.link;
 
 import static io.github.indexercoordinator.link.ConnectionSettings.parse;
 
+import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.ServerUri;
 import io.github.indexercoordinator.config.TlsSettings;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -64,21 +65,20 @@ public record MysqlAddress(
     }
 
     public String host() {
-        return parse(uri).getHost();
+        return ServerUri.parse(uri).host();
     }
 
     public int port() {
-        int given = parse(uri).getPort();
-        return given < 0 ? DEFAULT_PORT : given;
+        return ServerUri.parse(uri).portOr(DEFAULT_PORT);
     }
 
     public String user() {
-        return decoded(userInfo().split(":", 2)[0]);
+        return ServerUri.parse(uri).user();
     }
 
     String effectivePassword() {
-        String[] parts = userInfo().split(":", 2);
-        return parts.length > 1 && !parts[1].isEmpty() ? decoded(parts[1]) : password.get();
+        Secret inAddress = ServerUri.parse(uri).password();
+        return inAddress.present() ? inAddress.value() : password.get();
     }
 
     boolean encrypted() {
@@ -95,10 +95,6 @@ public record MysqlAddress(
         return "MysqlAddress[" + hostAndPort() + ", " + name + "]";
     }
 
-    private String userInfo() {
-        return Objects.requireNonNullElse(parse(uri).getRawUserInfo(), "");
-    }
-
     // A plus is no blank in an address, as it is in a form.
     private static String decoded(String text) {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
@@ -106,7 +102,7 @@ public record MysqlAddress(
 
     private static void checkAddress(URI uri) {
         boolean mysql = "mysql".equals(uri.getScheme()) || "mysqls".equals(uri.getScheme());
-        if (!mysql || uri.getHost() == null || uri.getRawPath().length() < 2) {
+        if (!mysql || uri.getRawAuthority() == null || uri.getRawPath().length() < 2) {
             throw new IllegalArgumentException(
                     "invalid MySQL address; expected" + " mysql://user@host:port/database, or mysqls:// for TLS");
         }

@@ -2,14 +2,14 @@ package io.github.indexercoordinator.link;
 
 import static io.github.indexercoordinator.link.ConnectionSettings.parse;
 
+import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.ServerUri;
 import io.github.indexercoordinator.config.TlsSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where one connection goes and how long its commands may take. Prints itself without its password.
@@ -46,22 +46,29 @@ public record RedisAddress(
 
     /** The same database, TLS, and login at another server. */
     RedisAddress at(String host, int port) {
-        return at(parse(uri).getUserInfo(), host, port);
+        ServerUri old = ServerUri.parse(uri);
+        return at(old.user(), old.password(), host, port);
     }
 
     /** The same without the login that stands in the address: that is for the servers named there. */
     RedisAddress foundAt(String host, int port) {
-        return at(null, host, port);
+        return at("", Secret.NONE, host, port);
     }
 
-    private RedisAddress at(@Nullable String login, String host, int port) {
-        try {
-            URI old = parse(uri);
-            String moved = new URI(old.getScheme(), login, host, port, old.getPath(), null, null).toString();
-            return new RedisAddress(moved, username, password, tls, timeout, name);
-        } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("not a host: " + host, e);
+    private RedisAddress at(String user, Secret secret, String host, int port) {
+        ServerUri old = ServerUri.parse(uri);
+        String bracketed = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+        String moved = new ServerUri(old.scheme(), user, secret, bracketed, port, old.path()).encoded();
+        return new RedisAddress(moved, username, password, tls, timeout, name);
+    }
+
+    /** The Vert.x client rejects host names with underscores, so they are replaced by their current IP address. */
+    Future<RedisAddress> connectable(Vertx vertx) {
+        if (isUnixSocket(parse(uri)) || parse(uri).getHost() != null) {
+            return Future.succeededFuture(this);
         }
+        ServerUri server = ServerUri.parse(uri);
+        return Link.resolve(vertx, server.host()).map(ip -> at(ip.getHostAddress(), server.port()));
     }
 
     @Override
@@ -80,7 +87,8 @@ public record RedisAddress(
         if (isUnixSocket(parsed)) {
             return parsed.getPath();
         }
-        return parsed.getHost() + ":" + (parsed.getPort() < 0 ? DEFAULT_PORT : parsed.getPort());
+        ServerUri server = ServerUri.parse(uri);
+        return server.host() + ":" + server.portOr(DEFAULT_PORT);
     }
 
     boolean encrypted() {
@@ -98,7 +106,7 @@ public record RedisAddress(
 
     private static void checkAddress(URI uri) {
         boolean redis = "redis".equals(uri.getScheme()) || "rediss".equals(uri.getScheme());
-        if (!isUnixSocket(uri) && (!redis || uri.getHost() == null)) {
+        if (!isUnixSocket(uri) && (!redis || uri.getRawAuthority() == null)) {
             throw new IllegalArgumentException(
                     "invalid Redis address; expected" + " redis://host:port/database, or rediss:// for TLS");
         }

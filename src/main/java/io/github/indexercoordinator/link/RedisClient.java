@@ -39,7 +39,7 @@ final class RedisClient {
     }
 
     // The name travels inside HELLO, so that no connection is ever seen without it.
-    private static String named(RedisAddress address) {
+    static String named(RedisAddress address) {
         String joint = address.uri().contains("?") ? "&" : "?";
         return address.uri() + joint + "client=" + URLEncoder.encode(address.name(), StandardCharsets.UTF_8);
     }

@@ -9,6 +9,7 @@ import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisConnection;
+import io.vertx.redis.client.RedisOptions;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
 import java.time.Duration;
@@ -62,17 +63,20 @@ final class RedisSession extends Link.Session {
 
     /** Opens a connection of its own client, for only the client's close frees a stuck socket. Fails with a {@link LinkFailure}. */
     static Link.Opening<RedisSession> open(Vertx vertx, RedisAddress address) {
-        Redis client = Redis.createClient(
-                vertx, RedisClient.options(address, QUIET.multipliedBy(2).plus(address.timeout())));
-        Future<RedisSession> session = client.connect()
+        RedisOptions options =
+                RedisClient.options(address, QUIET.multipliedBy(2).plus(address.timeout()));
+        Future<Redis> client = address.connectable(vertx)
+                .map(target -> Redis.createClient(vertx, options.setConnectionString(RedisClient.named(target))));
+        Runnable close = () -> client.onSuccess(RedisSession::closeQuietly);
+        Future<RedisSession> session = client.compose(Redis::connect)
                 .compose(RedisSession::admitted)
                 .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS)
-                .map(connection -> new RedisSession(vertx, address, client, connection))
+                .map(connection -> new RedisSession(vertx, address, client.result(), connection))
                 .recover(cause -> {
-                    closeQuietly(client);
+                    close.run();
                     return Future.failedFuture(unopened(address, cause));
                 });
-        return new Link.Opening<>(session, () -> closeQuietly(client));
+        return new Link.Opening<>(session, close);
     }
 
     /** Asks something on a connection of its own. */

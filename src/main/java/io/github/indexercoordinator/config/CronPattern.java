@@ -1,0 +1,105 @@
+package io.github.indexercoordinator.config;
+
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.BitSet;
+import java.util.stream.Stream;
+
+/** The local times that five cron fields select. Immutable. */
+final class CronPattern {
+    /** Every date falls on every weekday within this many years. */
+    static final int CALENDAR_CYCLE_YEARS = 28;
+
+    static final LocalDate CYCLE_START = LocalDate.of(2000, 1, 1);
+
+    private final Field minute;
+    private final Field hour;
+    private final Field day;
+    private final Field month;
+    private final Field weekday;
+
+    private record Field(String text, BitSet values) {
+        static Field parse(CronField kind, String text) throws UnfitException {
+            return new Field(text, kind.parse(text));
+        }
+
+        boolean contains(int value) {
+            return values.get(value);
+        }
+
+        boolean isUnrestricted() {
+            return text.equals("*") || text.equals("*/1");
+        }
+
+        boolean startsWithStar() {
+            return text.startsWith("*");
+        }
+    }
+
+    CronPattern(String[] fields) throws UnfitException {
+        minute = Field.parse(CronField.MINUTE, fields[0]);
+        hour = Field.parse(CronField.HOUR, fields[1]);
+        day = Field.parse(CronField.DAY, fields[2]);
+        month = Field.parse(CronField.MONTH, fields[3]);
+        weekday = Field.parse(CronField.WEEKDAY, fields[4]);
+        if (calendarCycle().noneMatch(this::matches)) {
+            throw new UnfitException(
+                    Types.quote(String.join(" ", fields)) + " never runs because that date does not exist");
+        }
+    }
+
+    private static Stream<LocalDate> calendarCycle() {
+        return CYCLE_START.datesUntil(CYCLE_START.plusYears(CALENDAR_CYCLE_YEARS));
+    }
+
+    /** The first matching minute after the given time. */
+    LocalDateTime next(LocalDateTime after) {
+        LocalDateTime time = after.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
+        while (true) {
+            if (!matches(time.toLocalDate())) {
+                time = time.truncatedTo(ChronoUnit.DAYS).plusDays(1);
+            } else if (!hour.contains(time.getHour())) {
+                time = time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
+            } else if (!minute.contains(time.getMinute())) {
+                time = time.plusMinutes(1);
+            } else {
+                return time;
+            }
+        }
+    }
+
+    private boolean matches(LocalDate date) {
+        return (day.isUnrestricted() || weekday.isUnrestricted()) ? matchesBothDays(date) : matchesEitherDay(date);
+    }
+
+    private boolean matchesBothDays(LocalDate date) {
+        return month.contains(date.getMonthValue())
+                && day.contains(date.getDayOfMonth())
+                && weekday.contains(date.getDayOfWeek().getValue());
+    }
+
+    private boolean matchesEitherDay(LocalDate date) {
+        return month.contains(date.getMonthValue())
+                && (day.contains(date.getDayOfMonth())
+                        || weekday.contains(date.getDayOfWeek().getValue()));
+    }
+
+    /** Debian's cron requires both day fields to match as soon as one starts with a star, even with a step. */
+    boolean cronSelectsDifferentDays() {
+        return !day.isUnrestricted()
+                && !weekday.isUnrestricted()
+                && (day.startsWithStar() || weekday.startsWithStar())
+                && calendarCycle().anyMatch(date -> matchesEitherDay(date) != matchesBothDays(date));
+    }
+
+    /** Whether it describes an interval instead of times of day. */
+    boolean everyHour() {
+        return hour.startsWithStar();
+    }
+
+    /** Debian's cron also treats a star in the minute field as an interval. */
+    boolean isIntervalOnlyForCron() {
+        return minute.startsWithStar() && !everyHour();
+    }
+}
