@@ -4,6 +4,7 @@ import io.github.indexercoordinator.lock.LockStore.Lock;
 import io.github.indexercoordinator.lock.LockStore.View;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,14 @@ public final class Memory {
     /** All that is known. */
     public Ledger ledger() {
         return ledger;
+    }
+
+    /** Estimates the stores' clock, in µs since 1970, at a time of the boot clock. */
+    public long storeClock(Duration now) {
+        return answers.values().stream()
+                .max(Comparator.comparing(Shown::at).thenComparingLong(Shown::clock))
+                .map(last -> last.clock() + now.minus(last.at()).toNanos() / 1000)
+                .orElse(ledger.fence());
     }
 
     void learn(Ledger shown) {

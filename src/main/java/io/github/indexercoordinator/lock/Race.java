@@ -322,7 +322,7 @@ public final class Race {
 
         /** A token names one run only, so the published run is closed and the race restarts with a new token. */
         private Future<Outcome> retract(Ledger joined, Obstacles obstacles) {
-            Answer none = new Answer(Kind.WAITS, joined, false, List.of());
+            Answer none = new Answer(Kind.WAITS, AtMostOnce.withdraw(joined, token), false, List.of());
             return write(none, false, obstacles, toWrite(none, false, obstacles), 1)
                     .compose(outcome ->
                             outcome == AGAIN || unconfirmed == null ? Future.succeededFuture(AGAIN) : unanswered());
@@ -407,7 +407,8 @@ public final class Race {
         private static boolean has(Ledger there, Answer answer) {
             return answer.kind() != Kind.GIVEN_UP
                     && there.wanted() >= answer.ledger().wanted()
-                    && there.ids().equals(answer.ledger().ids());
+                    && there.ids().equals(answer.ledger().ids())
+                    && there.fields().equals(answer.ledger().fields());
         }
 
         private List<LockStore> toWrite(Answer answer, boolean news, Obstacles obstacles) {

@@ -9,19 +9,23 @@ import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.contention.Contention;
 import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.door.DoorVerticle;
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
+import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.FanOutPublisher;
 import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.LogPublisher;
 import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.redis.LiveOutputs;
 import io.github.indexercoordinator.event.redis.RedisEvents;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
+import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.http.ContentionRoutes;
 import io.github.indexercoordinator.http.DashboardRoutes;
 import io.github.indexercoordinator.http.EventRoutes;
@@ -46,6 +50,7 @@ import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.metrics.NodeRegistry;
 import io.github.indexercoordinator.metrics.RunTraces;
 import io.github.indexercoordinator.run.IndexerVerticle;
+import io.github.indexercoordinator.run.JobPeers;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunResources;
@@ -107,6 +112,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     private final TriggerRejections rejections;
     private final List<RedisTriggerVerticle> redisTriggers;
     private final MagentoSide magento;
+    private final FollowUpVerticle followUps;
     private final FleetWatch fleet;
     private final RunOutputs outputs;
     private final List<LiveOutputs> liveOutputs;
@@ -138,6 +144,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         liveOutputs = servers.everyRedis().stream()
                 .map(link -> new LiveOutputs(link::send, Servers.eventNames(configuration)))
                 .toList();
+        followUps = new FollowUpVerticle(live, servers.operations(), router(), host.wallClock());
         events = publishers();
         known = new KnownIndexers(live);
         parser = new TriggerParser(known);
@@ -165,6 +172,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         all.add(new LogPublisher(json));
         all.add((event, announced) -> vertx.eventBus().publish("indexer.events", json.write(event)));
         all.add(recent);
+        all.add((event, announced) -> followUps.onEvent(event));
         all.add(metrics);
         all.add(traces);
         servers.everyRedis().forEach(link -> {
@@ -211,11 +219,19 @@ final class Node implements Readiness, StoreHealth.Listener {
     private void heard(JsonObject event) {
         liveOutputs.forEach(output -> output.heard(event, outputs::after));
         recent.heard(event);
+        EventReader.read(event).map(PublishedEvent::event).ifPresent(read -> wake(read, event));
         metrics.successes().heard(event);
         if (event.getValue("locks") instanceof JsonArray locks) {
             live.jobs().values().stream()
                     .filter(job -> job.lockNames().stream().anyMatch(locks::contains))
                     .forEach(job -> IndexerVerticle.heard(vertx.eventBus(), job.id(), event));
+        }
+    }
+
+    private void wake(CoordinatorEvent event, JsonObject published) {
+        followUps.onEvent(event);
+        if (event instanceof CoordinatorEvent.Queued queued) {
+            IndexerVerticle.heard(vertx.eventBus(), queued.indexerId(), published);
         }
     }
 
@@ -266,13 +282,15 @@ final class Node implements Readiness, StoreHealth.Listener {
                 outputs,
                 SecretMask.following(live),
                 servers.sessions(host.clock()),
-                magento.plans(servers.operations(), host.wallClock()));
+                magento.plans(servers.operations(), host.wallClock()),
+                JobPeers.of(live, JobPeers.none().liveNodes()));
     }
 
     List<Deployable> triggerSources() {
         List<Deployable> sources = new ArrayList<>();
         sources.add(new EventBusTriggerVerticle(parser, intake()));
         sources.addAll(redisTriggers);
+        sources.add(followUps);
         sources.add(new ScheduleVerticle(live, intake(), host.wallClock()));
         magento.invalid(servers.operations(), intake(), host.wallClock()).ifPresent(sources::add);
         return sources;

@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeSelector;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.PublishedEvent;
@@ -12,11 +14,12 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.lock.Ask;
-import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.lock.Race.Contest;
@@ -72,6 +75,7 @@ public final class Indexer {
     private IndexerSettings settings;
     private RunEvents events;
     private Contest contest;
+    private PlacementRule rule;
     private Race race;
     /** Reloaded settings that take effect with the next race. */
     private @Nullable IndexerSettings reloaded;
@@ -122,12 +126,13 @@ public final class Indexer {
                 GuardTerm.stoppingTime(settings.killGrace()),
                 queues(),
                 events);
-        Decision.Terms terms = new Decision.Terms(resources.node(), queues(), resources.remember());
+        rule = new PlacementRule(
+                settings, resources, () -> slots().acquire(settings.id(), () -> context.execute(this::slotAssigned)));
         race = new Race(
                 contest,
                 resources.stores(),
                 memory,
-                (ledger, asks, sight, token) -> Decision.decide(ledger, asks, sight, terms, token),
+                rule,
                 resources.tokens(),
                 timers,
                 resources.clock(),
@@ -151,6 +156,7 @@ public final class Indexer {
 
     private void retireIfIdle() {
         if (retirement != null && !asking && run == null && waiting.isEmpty()) {
+            slots().leave(settings.id());
             retirement.tryComplete();
         }
     }
@@ -171,12 +177,54 @@ public final class Indexer {
      * @param reply gets the decision, the JSON of the event that tells it
      */
     public void trigger(Trigger trigger, Consumer<JsonObject> reply) {
+        NodeSelector nodes = eligibleNodes();
+        if (nodes.matches(resources.node())) {
+            accept(trigger, reply);
+        } else if (trigger.broadcast()) {
+            skip(trigger, SkipReason.NOT_ELIGIBLE, Optional.empty(), reply);
+        } else {
+            // No other node received it, so it is stored for them unless they are known to be down.
+            resources
+                    .peers()
+                    .mayBeUp(nodes)
+                    .onSuccess(up -> context.execute(() -> {
+                        if (up) {
+                            accept(trigger, reply);
+                        } else {
+                            skip(trigger, SkipReason.NOT_ELIGIBLE, Optional.empty(), reply);
+                        }
+                    }));
+        }
+    }
+
+    private NodeSelector eligibleNodes() {
+        return (reloaded == null ? settings : reloaded).policy().nodes();
+    }
+
+    /** Whether this node runs the job for nodes that may not. */
+    private boolean pinnedHere() {
+        return eligibleNodes().isRestricted() && eligibleNodes().matches(resources.node());
+    }
+
+    private RunSlots slots() {
+        return resources.peers().slots();
+    }
+
+    private void slotAssigned() {
+        race();
+        if (!asking && run == null) {
+            slots().release(settings.id());
+        }
+    }
+
+    private void accept(Trigger trigger, Consumer<JsonObject> reply) {
         if (draining) {
             skip(trigger, SkipReason.DRAINING, Optional.empty(), reply);
         } else {
             Duration now = resources.clock().now();
             Duration heard = now.plus(BootClock.STEP).minus(grace(trigger));
-            waiting.add(new Waiting(trigger, new Ask(trigger.id(), trigger.source(), heard), now, reply));
+            waiting.add(new Waiting(
+                    trigger, new Ask(trigger.id(), trigger.source(), heard, trigger.followUp()), now, reply));
             ask();
         }
     }
@@ -205,6 +253,8 @@ public final class Indexer {
         boolean own = event.indexer().filter(settings.id()::equals).isPresent();
         if (event instanceof LockWon) {
             begun(own);
+        } else if (event instanceof Queued queued && own && (pinnedHere() || queued.reason() == QueueReason.MAX_RUNS)) {
+            lookBy(Duration.ZERO, LOCK_SCATTER_MS);
         } else if (event instanceof Released released) {
             // An exec or socket lock completes nothing, so a run that was pending before it is still pending.
             boolean ownJob = own && released.run().kind() == RunKind.JOB;
@@ -260,7 +310,9 @@ public final class Indexer {
             int scatter = scatterMs == 0 ? 0 : resources.random().nextInt(scatterMs);
             // Anybody may have sent the events that put a look off: after a while it is made all the same.
             Duration latest = asked.plus(settings.ttl().multipliedBy(MOST_TTLS));
-            lookAt = shorter(now.plus(delay).plusMillis(scatter), latest);
+            // Without events, only polling finds the triggers that other nodes have stored for this one.
+            Duration wait = !resources.hears() && pinnedHere() ? shorter(delay, DEAF_LOOK) : delay;
+            lookAt = shorter(now.plus(wait).plusMillis(scatter), latest);
             look = timers.after(lookAt.minus(now), () -> {
                 look = null;
                 race();
@@ -317,6 +369,11 @@ public final class Indexer {
     private void raced(Outcome outcome) {
         asking = false;
         loose = outcome instanceof Outcome.Unanswered;
+        boolean awaitsSlot =
+                outcome instanceof Outcome.Refused && rule.obstacle().equals(Optional.of(QueueReason.MAX_RUNS));
+        if (run == null && !awaitsSlot && !(outcome instanceof Outcome.Granted)) {
+            slots().release(settings.id());
+        }
         if (outcome instanceof Outcome.Granted granted) {
             begin(granted);
         } else if (outcome instanceof Outcome.Refused refused) {
@@ -393,7 +450,12 @@ public final class Indexer {
             }
         }
         if (answer.kind() == Kind.GIVEN_UP) {
-            givenUp(answer.ledger().last(), answered.isEmpty());
+            givenUp(answer.ledger(), answered.isEmpty());
+            again |= owing();
+        }
+        if (rule.obstacle().isPresent()) {
+            lookBy(settings.ttl(), LOOK_SCATTER_MS);
+            return;
         }
         switch (answer.kind()) {
             case COVERED -> lookBy(refused.left(), LOCK_SCATTER_MS);
@@ -413,13 +475,15 @@ public final class Indexer {
         };
     }
 
-    private void givenUp(LastRun last, boolean untold) {
+    private void givenUp(Ledger ledger, boolean untold) {
+        LastRun last = ledger.last();
+        String cause = AtMostOnce.lastFailureWasAbandoned(ledger)
+                ? "it was interrupted and has onInterrupt: fail; check what it completed"
+                : "three times in a row its node died or could not confirm that it had exited; find the cause";
         LOG.atError()
                 .addKeyValue("indexer", settings.id())
                 .addKeyValue("attempts", last.info().attempt())
-                .log(
-                        "nobody repeats this run any more: three nodes in a row have died with it, or could not show that its command was gone;"
-                                + " find out why, then trigger it again");
+                .log("the run will not be repeated: {}, then trigger the job again", cause);
         if (untold) {
             Optional<String> id = Optional.of(last.info().trigger()).filter(text -> !text.isEmpty());
             Trigger trigger = new Trigger(settings.id(), id, last.info().source());
@@ -432,11 +496,15 @@ public final class Indexer {
         for (int i = 0; i < answered.size(); i++) {
             Trigger trigger = answered.get(i).trigger();
             Kind kind = answer.asks().get(i);
-            CoordinatorEvent decision = kind == Kind.WAITS
-                    ? events.queued(
-                            trigger, QueueReason.RECOVERY, answer.ledger().wanted(), Optional.empty())
-                    : events.skipped(trigger, reason(kind), Optional.empty());
-            tell(decision, answered.get(i).reply());
+            Consumer<JsonObject> reply = answered.get(i).reply();
+            if (kind == Kind.WAITS) {
+                tell(
+                        events.queued(
+                                trigger, QueueReason.RECOVERY, answer.ledger().wanted(), Optional.empty()),
+                        reply);
+            } else {
+                skip(trigger, reason(kind), Optional.empty(), reply);
+            }
         }
     }
 
@@ -450,12 +518,18 @@ public final class Indexer {
     }
 
     private void skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Consumer<JsonObject> reply) {
-        tell(events.skipped(trigger, reason, holder), reply);
+        CoordinatorEvent skipped = events.skipped(trigger, reason, holder);
+        if (trigger.followUp().isPresent()) {
+            // Nothing was dropped: either another node's copy was accepted, or the follow-up is sent again.
+            reply.accept(resources.json().write(skipped));
+        } else {
+            tell(skipped, reply);
+        }
     }
 
     private void queue(Waiting asked, long since, Optional<Holder> holder) {
         boolean own = holder.filter(held -> !held.name().equals(settings.id())).isEmpty();
-        QueueReason reason = own ? QueueReason.HELD : QueueReason.GROUP;
+        QueueReason reason = rule.obstacle().orElse(own ? QueueReason.HELD : QueueReason.GROUP);
         tell(events.queued(asked.trigger(), reason, since, holder), asked.reply());
     }
 
@@ -466,6 +540,7 @@ public final class Indexer {
 
     private void over() {
         run = null;
+        slots().release(settings.id());
         retireIfIdle();
         if (draining) {
             drainIfIdle();
@@ -493,6 +568,7 @@ public final class Indexer {
             taken(waiting.size())
                     .forEach(asked -> skip(asked.trigger(), SkipReason.DRAINING, Optional.empty(), asked.reply()));
             if (run == null) {
+                slots().leave(settings.id());
                 Future<Void> free = loose ? race.giveUp() : Future.succeededFuture();
                 free.onSuccess(drained::tryComplete);
             }

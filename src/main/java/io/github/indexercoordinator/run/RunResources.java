@@ -49,4 +49,5 @@ public record RunResources(
         RunOutputs outputs,
         UnaryOperator<String> mask,
         Optional<DatabaseSessions> database,
-        RunPlans plans) {}
+        RunPlans plans,
+        JobPeers peers) {}

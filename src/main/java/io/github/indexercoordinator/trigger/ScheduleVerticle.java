@@ -85,7 +85,7 @@ public final class ScheduleVerticle extends VerticleBase {
     }
 
     private void ask(String indexer, String id) {
-        Trigger trigger = new Trigger(indexer, Optional.of(id), SOURCE);
+        Trigger trigger = new Trigger(indexer, Optional.of(id), SOURCE).heardByAll();
         intake.take(new ParsedTriggers(List.of(trigger), List.of()), SOURCE)
                 .onSuccess(decisions -> LOG.debug("schedule of {}: {}", indexer, decisions));
     }

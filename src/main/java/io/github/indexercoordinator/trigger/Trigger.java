@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.lock.FollowUp;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
@@ -12,8 +13,10 @@ import java.util.Optional;
  *     characters
  * @param source where it came from: {@code redis}, {@code eventbus}, {@code http}, or what the sender says
  * @param broadcast whether every node hears the same message
+ * @param followUp present if a node derived it from stored state
  */
-public record Trigger(String indexer, Optional<String> id, String source, boolean broadcast) {
+public record Trigger(
+        String indexer, Optional<String> id, String source, boolean broadcast, Optional<FollowUp> followUp) {
     /** The source of one of which only that it came is known. */
     public static final String UNKNOWN_SOURCE = "unknown";
 
@@ -26,13 +29,29 @@ public record Trigger(String indexer, Optional<String> id, String source, boolea
         this(indexer, id, source, false);
     }
 
+    public Trigger(String indexer, Optional<String> id, String source, boolean broadcast) {
+        this(indexer, id, source, broadcast, Optional.empty());
+    }
+
+    /** A retry, catch-up or dependent run. The id may be empty. */
+    public static Trigger followingUp(String indexer, String id, FollowUp followUp) {
+        return new Trigger(
+                indexer,
+                Optional.of(id).filter(text -> !text.isEmpty()),
+                followUp.cause(),
+                /* broadcast= */ true,
+                Optional.of(followUp));
+    }
+
     /** Reads what {@link #toJson} wrote; for messages inside this JVM, which are not checked again. */
     public static Trigger of(JsonObject json) {
         return new Trigger(
                 json.getString("indexer"),
                 Optional.ofNullable(json.getString("id")),
                 json.getString("source"),
-                json.getBoolean("broadcast", false));
+                json.getBoolean("broadcast", false),
+                Optional.ofNullable(json.getLong("followUp"))
+                        .map(position -> new FollowUp(json.getString("source"), position)));
     }
 
     /** The trigger as a message between verticles. */
@@ -41,6 +60,7 @@ public record Trigger(String indexer, Optional<String> id, String source, boolea
                 .put("indexer", indexer)
                 .put("id", id.orElse(null))
                 .put("source", source);
+        followUp.ifPresent(derived -> json.put("followUp", derived.position()));
         return broadcast ? json.put("broadcast", true) : json;
     }
 

@@ -36,6 +36,7 @@ final class ArchitectureTest {
             "doctor",
             "metrics",
             "fleet",
+            "followup",
             "magento",
             "contention",
             "run",

@@ -70,7 +70,8 @@ final class IndexerTest {
                 new RunOutputs(time),
                 line -> line,
                 Optional.empty(),
-                RunPlans.ONE_COMMAND);
+                RunPlans.ONE_COMMAND,
+                JobPeers.none());
     }
 
     @Test

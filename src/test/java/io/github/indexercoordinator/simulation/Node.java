@@ -22,6 +22,7 @@ import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.Indexer;
+import io.github.indexercoordinator.run.JobPeers;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunResources;
@@ -241,7 +242,8 @@ final class Node {
                 new RunOutputs(clock()),
                 line -> line,
                 Optional.empty(),
-                RunPlans.ONE_COMMAND);
+                RunPlans.ONE_COMMAND,
+                JobPeers.none());
     }
 
     private EventPublisher publisher(EventJson json) {

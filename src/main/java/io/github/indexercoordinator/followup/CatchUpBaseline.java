@@ -1,0 +1,42 @@
+package io.github.indexercoordinator.followup;
+
+import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.lock.Ask;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LedgerField;
+import io.github.indexercoordinator.lock.Pause;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+
+/**
+ * Records since when a job's schedule has been in force. Earlier slots are never caught up.
+ *
+ * @param schedule a hash of the expression and its time zone; empty if catch-up is off
+ * @param pauseNumber the job's last pause or resume at that time
+ */
+record CatchUpBaseline(String schedule, int pauseNumber, Instant since) {
+    static final CatchUpBaseline OFF = new CatchUpBaseline("", 0, Instant.EPOCH);
+    static final LedgerField<CatchUpBaseline> FIELD =
+            new LedgerField<>("catchUp", CatchUpBaseline::toJson, CatchUpBaseline::fromJson);
+
+    static CatchUpBaseline in(Ledger ledger) {
+        return ledger.get(FIELD).map(LedgerField.Tagged::value).orElse(OFF);
+    }
+
+    /** This baseline if it still applies, otherwise one that starts now. */
+    CatchUpBaseline updatedFor(Schedule current, Pause pause, Instant now) {
+        String hash = Ask.key(current.expression() + " " + current.zone().normalized());
+        // Resuming erases the times of the pause, so any earlier slot may have been paused.
+        boolean resumed = pause.until() == 0 && pause.number() > pauseNumber;
+        return hash.equals(schedule) && !resumed ? this : new CatchUpBaseline(hash, pause.number(), now);
+    }
+
+    private JsonObject toJson() {
+        return JsonObject.of("schedule", schedule, "pause", pauseNumber, "since", since.toEpochMilli());
+    }
+
+    private static CatchUpBaseline fromJson(JsonObject json) {
+        return new CatchUpBaseline(
+                json.getString("schedule", ""), json.getInteger("pause"), Instant.ofEpochMilli(json.getLong("since")));
+    }
+}

@@ -1,0 +1,37 @@
+package io.github.indexercoordinator.followup;
+
+import io.github.indexercoordinator.lock.FollowUp;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.trigger.Trigger;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** Decides when this node sends a stored retry. */
+final class RetryRule {
+    /** The node on which the run failed waits this much longer, so that any other node takes the retry first. */
+    static final Duration HEAD_START_FOR_OTHERS = Duration.ofSeconds(2);
+
+    private RetryRule() {}
+
+    /** A trigger and the time until it is due, which is zero once it is. */
+    record Planned(Trigger trigger, Duration dueIn) {}
+
+    static Optional<Planned> next(LockStatus job, String node) {
+        return Retry.outstanding(job.ledger()).flatMap(retry -> plan(retry, job, node));
+    }
+
+    private static Optional<Planned> plan(Retry retry, LockStatus job, String node) {
+        FollowUp followUp = FollowUp.retryOf(retry.fence());
+        if (!followUp.neededIn(job.ledger())) {
+            return Optional.empty();
+        }
+        Duration dueIn = Duration.of(retry.dueAt() - job.clock(), ChronoUnit.MICROS);
+        if (retry.node().equals(node)) {
+            dueIn = dueIn.plus(HEAD_START_FOR_OTHERS);
+        }
+        Trigger trigger = Trigger.followingUp(job.name(), retry.triggerId(), followUp);
+        return Optional.of(new Planned(trigger, dueIn.isNegative() ? Duration.ZERO : dueIn));
+    }
+}

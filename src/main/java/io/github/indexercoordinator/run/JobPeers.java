@@ -1,0 +1,46 @@
+package io.github.indexercoordinator.run;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.NodeSelector;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What a job needs to know about the other jobs on its node and the other nodes of the fleet. Thread-safe.
+ *
+ * @param dependentsOf the jobs that currently name a job in {@code after}
+ * @param liveNodes reads the names of the nodes that are up; fails if they are unknown
+ */
+public record JobPeers(
+        RunSlots slots, Function<String, List<String>> dependentsOf, Supplier<Future<List<String>>> liveNodes) {
+    /** No limit on concurrent runs, no dependents, and no knowledge of other nodes. */
+    public static JobPeers none() {
+        return new JobPeers(
+                new RunSlots(() -> 0), job -> List.of(), () -> Future.failedFuture("the nodes are unknown"));
+    }
+
+    /** Follows a node's configuration through reloads. */
+    public static JobPeers of(LiveConfiguration live, Supplier<Future<List<String>>> liveNodes) {
+        RunSlots slots = new RunSlots(() -> live.current().maxRuns());
+        live.onChange(next -> slots.assignFreeSlots());
+        return new JobPeers(slots, upstream -> dependents(live, upstream), liveNodes);
+    }
+
+    /** False only if none of these nodes is up. Never fails. */
+    Future<Boolean> mayBeUp(NodeSelector nodes) {
+        return liveNodes
+                .get()
+                .map(names -> names.stream().anyMatch(nodes::matches))
+                .otherwise(true);
+    }
+
+    private static List<String> dependents(LiveConfiguration live, String upstream) {
+        return live.jobs().values().stream()
+                .filter(job -> job.policy().after().contains(upstream))
+                .map(IndexerSettings::id)
+                .toList();
+    }
+}

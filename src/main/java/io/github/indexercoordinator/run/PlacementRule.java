@@ -1,0 +1,53 @@
+package io.github.indexercoordinator.run;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.event.QueueReason;
+import io.github.indexercoordinator.lock.Ask;
+import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.Decision.Answer;
+import io.github.indexercoordinator.lock.Decision.Sight;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.Race;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Applies {@code nodes} and {@code maxRuns} to {@link Decision}. A node that may not start a run decides as if a group's
+ * lock were taken, which stores the trigger for any node that may. Used from the job's context.
+ */
+final class PlacementRule implements Race.Rule {
+    private final Decision.Terms terms;
+    private final boolean eligible;
+    private final BooleanSupplier acquireSlot;
+    private Optional<QueueReason> obstacle = Optional.empty();
+
+    PlacementRule(IndexerSettings job, RunResources resources, BooleanSupplier acquireSlot) {
+        this.terms = new Decision.Terms(
+                resources.node(),
+                job.whenBusy() == WhenBusy.QUEUE,
+                resources.remember(),
+                job.policy().onInterrupt() == OnInterrupt.FAIL);
+        this.eligible = job.policy().nodes().matches(resources.node());
+        this.acquireSlot = acquireSlot;
+    }
+
+    @Override
+    public Answer decide(Ledger ledger, List<Ask> asks, Sight sight, String token) {
+        Answer answer = Decision.decide(ledger, asks, sight, terms, token);
+        if (answer.kind() != Decision.Kind.GRANTED || (eligible && acquireSlot.getAsBoolean())) {
+            obstacle = Optional.empty();
+            return answer;
+        }
+        obstacle = Optional.of(eligible ? QueueReason.MAX_RUNS : QueueReason.NODES);
+        Sight blocked = new Sight(sight.indexerTaken(), /* groupTaken= */ true, sight.clock(), sight.asked());
+        return Decision.decide(ledger, asks, blocked, terms, token);
+    }
+
+    /** Why the last decision queued a run whose locks were free; empty if it did not. */
+    Optional<QueueReason> obstacle() {
+        return obstacle;
+    }
+}

@@ -1,0 +1,71 @@
+package io.github.indexercoordinator.run;
+
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.lock.AtMostOnce;
+import io.github.indexercoordinator.lock.Dependents;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.Retry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * What follows from the end of a run. It is stored in the write that releases the lock, so that no crash can separate
+ * a result from its retry or its dependents.
+ *
+ * @param change applies it to a ledger; idempotent
+ * @param retryIn the delay before the retry, if one follows
+ * @param abandoned whether an interrupted run will not be repeated
+ */
+record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, boolean abandoned) {
+    private Settlement(UnaryOperator<Ledger> change) {
+        this(change, Optional.empty(), /* abandoned= */ false);
+    }
+
+    static Settlement ofSuccess(LastRun run, List<String> dependents) {
+        return new Settlement(ledger -> Dependents.recordSuccess(settle(ledger, run), run.fence(), dependents));
+    }
+
+    /** @param now µs since 1970, by the stores' clock */
+    static Settlement ofFailure(LastRun run, List<Duration> delays, Ledger known, long now) {
+        return Retry.plan(known, run, delays, now)
+                .map(retry -> new Settlement(
+                        ledger -> retry.storeIn(settle(ledger, run)),
+                        Optional.of(delays.get(retry.number() - 1)),
+                        /* abandoned= */ false))
+                .orElseGet(() -> new Settlement(ledger -> settle(ledger, run)));
+    }
+
+    /** The run stays pending, and any node may repeat it. */
+    static Settlement ofHandoff(LastRun run) {
+        return new Settlement(ledger -> AtMostOnce.withdraw(ledger, run.token()).ended(run, /* completed= */ false));
+    }
+
+    static Settlement ofAbandoned(LastRun run) {
+        LastRun failed = AtMostOnce.asFailure(run, run.info().endedAt());
+        return new Settlement(ledger -> settle(ledger, failed), Optional.empty(), /* abandoned= */ true);
+    }
+
+    private static Ledger settle(Ledger ledger, LastRun run) {
+        return ledger.ended(run, /* completed= */ true);
+    }
+
+    Released addTo(Released event) {
+        return new Released(
+                event.indexerId(),
+                event.at(),
+                event.run(),
+                event.outcome(),
+                event.detail(),
+                event.repaired(),
+                event.exitCode(),
+                event.duration(),
+                event.held(),
+                event.outputTail(),
+                event.killedChildren(),
+                retryIn,
+                abandoned);
+    }
+}
