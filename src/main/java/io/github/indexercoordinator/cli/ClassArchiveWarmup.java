@@ -1,15 +1,23 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.guard.GuardLauncher;
 import io.github.indexercoordinator.guard.GuardTools;
+import io.github.indexercoordinator.metrics.NodeRegistry;
+import io.github.indexercoordinator.node.HostResources;
+import io.github.indexercoordinator.node.NodeVerticle;
+import io.github.indexercoordinator.node.NodeVertx;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.SystemBootClock;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +27,8 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * Loads the classes that short commands need, so that the launcher can record them for its class archive. It opens no
- * connection: the network classes are loaded by name.
+ * Loads the classes that commands and nodes need, so that the launcher can record them for its class archive. It
+ * connects to no server: the classes of the store clients are loaded by name.
  */
 public final class ClassArchiveWarmup {
     private static final Pattern PRELOADED = Pattern.compile("""
@@ -30,11 +38,35 @@ public final class ClassArchiveWarmup {
                 | netty/(bootstrap|buffer|channel|channel/nio|channel/socket(/nio)?|resolver|util)/[^/]*
             ) \\.class""", Pattern.COMMENTS);
 
+    private static final String NODE_WITHOUT_STORES = """
+            redis: { topology: none }
+            http: { port: 0 }
+            indexers: { job: { command: ["true"], directory: /, schedule: "0 0 29 2 *" } }
+            """;
+
     private ClassArchiveWarmup() {}
 
     /** Takes the path of the jar and a directory for temporary files. */
     public static void main(String[] arguments) throws Exception {
-        parseCommandLineAndConfiguration(Path.of(arguments[1]));
+        // Vert.x threads would keep the JVM alive after a failure.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            System.err.println("cannot prepare the class archive: " + failure);
+            System.exit(ExitCode.INTERNAL.value());
+        });
+        ConfigurationLoader loader =
+                new ConfigurationLoader(Map.of(), Path.of(arguments[1]), List.of(), () -> "warmup");
+        BootClock clock = SystemBootClock.ofThisHost();
+        GuardLauncher launcher = new GuardLauncher(GuardTools.find(), clock);
+        CommandLines.create(loader::load, configuration -> 0, new HostParts(clock, Map.of(), () -> launcher))
+                .parseArgs("status", "job");
+        startAndStopNode(
+                loader.load(Files.writeString(Path.of(arguments[1], "warmup.yaml"), NODE_WITHOUT_STORES)),
+                new HostResources(
+                        clock,
+                        Clock.systemUTC(),
+                        launcher,
+                        NodeRegistry.ofThisProcess(),
+                        HostResources.StatusPage.NONE));
         try (CommandLoop loop = new CommandLoop()) {
             var unused = loop.await(() -> loop.vertx().createNetClient().close());
         }
@@ -45,12 +77,14 @@ public final class ClassArchiveWarmup {
         System.exit(0);
     }
 
-    private static void parseCommandLineAndConfiguration(Path directory) throws Exception {
-        ConfigurationLoader loader = new ConfigurationLoader(Map.of(), directory, List.of(), () -> "warmup");
-        var unused = loader.load(Files.writeString(directory.resolve("warmup.yaml"), "indexers: { job: {} }"));
-        BootClock clock = SystemBootClock.ofThisHost();
-        HostParts host = new HostParts(clock, Map.of(), () -> new GuardLauncher(GuardTools.find(), clock));
-        CommandLines.create(loader::load, configuration -> 0, host).parseArgs("status", "job");
+    private static void startAndStopNode(Configuration configuration, HostResources host) {
+        Vertx vertx = NodeVertx.start(host.metrics());
+        Secret token = new Secret(UUID.randomUUID().toString());
+        vertx.deployVerticle(new NodeVerticle(configuration, host, token))
+                .compose(vertx::undeploy)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 
     private static void preload(String jar) throws IOException {
