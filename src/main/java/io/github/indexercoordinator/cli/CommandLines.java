@@ -36,7 +36,9 @@ public final class CommandLines {
                 .addSubcommand(new ReleaseCommand(root))
                 .addSubcommand(new DoctorCommand(root))
                 .addSubcommand(new ConfigCommand(root))
+                .addSubcommand(new NotifyCommand(root))
                 .addSubcommand(new MagentoCommand(root))
+                .addSubcommand(new CompletionCommand(root))
                 .addSubcommand(new CommandLine.HelpCommand())
                 .setParameterExceptionHandler(new UsageReport())
                 .setExecutionExceptionHandler(new FailureReport(root));

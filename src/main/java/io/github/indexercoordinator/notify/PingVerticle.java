@@ -1,0 +1,109 @@
+package io.github.indexercoordinator.notify;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.EventPublisher;
+import io.github.indexercoordinator.event.RunKind;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls a job's {@code ping} URL when this node starts a run, and again when the run has its final outcome. */
+public final class PingVerticle extends VerticleBase implements EventPublisher {
+    private static final Logger LOG = LoggerFactory.getLogger(PingVerticle.class);
+    private static final int ATTEMPTS = 3;
+    private static final int MAX_QUEUED_PER_JOB = 10;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+
+    private final LiveConfiguration configuration;
+    private final Map<String, JobPings> pingsByJob = new HashMap<>();
+
+    /** Deploy it before it receives the first event of a run. */
+    public PingVerticle(LiveConfiguration configuration) {
+        this.configuration = configuration;
+    }
+
+    @Override
+    public void publish(CoordinatorEvent event, boolean announced) {
+        if (event instanceof LockWon won && won.run().kind() == RunKind.JOB) {
+            ping(won.indexerId(), "/start");
+        } else if (event instanceof Released released
+                && released.run().kind() == RunKind.JOB
+                && released.retryIn().isEmpty()
+                && !released.awaitsRepeat()) {
+            ping(released.indexerId(), released.succeeded() ? "" : "/fail");
+        }
+    }
+
+    private void ping(String job, String suffix) {
+        IndexerSettings settings = configuration.jobs().get(job);
+        if (settings != null && settings.policy().ping().present()) {
+            String base = settings.policy().ping().value();
+            String url = suffix.isEmpty() ? base : base.replaceFirst("/?(?=[?#]|$)", suffix);
+            context.runOnContext(
+                    now -> pingsByJob.computeIfAbsent(job, JobPings::new).add(url));
+        }
+    }
+
+    @Override
+    public Future<?> stop() {
+        return Future.join(
+                        pingsByJob.values().stream().map(pings -> pings.sending).toList())
+                .timeout(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .otherwiseEmpty();
+    }
+
+    /** Sends one job's pings in order, since a late "start" would look like a run that never finishes. */
+    private final class JobPings {
+        private final String job;
+        private final Deque<String> queued = new ArrayDeque<>();
+        private Future<Void> sending = Future.succeededFuture();
+
+        JobPings(String job) {
+            this.job = job;
+        }
+
+        void add(String url) {
+            if (queued.size() == MAX_QUEUED_PER_JOB) {
+                queued.removeFirst();
+            }
+            queued.add(url);
+            if (sending.isComplete()) {
+                sending = drain();
+            }
+        }
+
+        private Future<Void> drain() {
+            String url = queued.poll();
+            return url == null ? Future.succeededFuture() : send(url, 1).transform(sent -> drain());
+        }
+
+        private Future<Void> send(String url, int attempt) {
+            JsonObject body = JsonObject.of(
+                    "indexer", job, "node", configuration.current().node());
+            return HttpPost.send(vertx, url, body).recover(cause -> {
+                if (attempt < ATTEMPTS) {
+                    return vertx.timer(RETRY_DELAY.toMillis()).compose(due -> send(url, attempt + 1));
+                }
+                LOG.atWarn()
+                        .addKeyValue("indexer", job)
+                        .addKeyValue("target", HttpPost.masked(url))
+                        .addKeyValue("error", Channel.explain(cause))
+                        .log("ping not delivered");
+                return Future.succeededFuture();
+            });
+        }
+    }
+}
