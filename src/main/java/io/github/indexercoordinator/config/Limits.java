@@ -60,7 +60,7 @@ public final class Limits {
     public static final int EVENTS = 1_000;
 
     public static final int EVENTS_CHARACTERS = 1_000_000;
-    /** What a lock store remembers of an indexer; {@code lua/store.lua} and {@code schema.sql} have it too. */
+    /** What a lock store remembers of an indexer; {@code lua/read-ledger.lua} and {@code schema.sql} have it too. */
     public static final int LEDGER_BYTES = 16_000;
     /** Of a lock's owner, as it is shown; {@code lua/store.lua} has it too. */
     public static final int OWNER_CHARACTERS = 200;

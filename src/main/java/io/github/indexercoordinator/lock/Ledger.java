@@ -160,7 +160,7 @@ public record Ledger(
     }
 
     /** The same under another pause. */
-    Ledger paused(Pause changed) {
+    public Ledger paused(Pause changed) {
         return new Ledger(last, wanted, settled, next, changed, ids, fields);
     }
 }

@@ -35,6 +35,9 @@ import io.github.indexercoordinator.lock.redis.RedisKeys;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
 import io.github.indexercoordinator.magento.Backlogs;
 import io.github.indexercoordinator.magento.ShopDatabase;
+import io.github.indexercoordinator.migration.Format1Mysql;
+import io.github.indexercoordinator.migration.Format1Redis;
+import io.github.indexercoordinator.migration.MigratingStore;
 import io.github.indexercoordinator.records.MemoryRecordStore;
 import io.github.indexercoordinator.records.MysqlRecordStore;
 import io.github.indexercoordinator.records.RecordStore;
@@ -98,8 +101,8 @@ public final class Servers {
         if (addresses.redlock()) {
             locks = new LockStores(members, members.size() / 2 + 1);
         } else {
-            mysql.ifPresent(store -> members.add(
-                    new Member(store, configuration.mysql().orElseThrow().required(), mysqlTimeout())));
+            mysql.ifPresent(store -> members.add(new Member(
+                    migrating(store), configuration.mysql().orElseThrow().required(), mysqlTimeout())));
             if (members.isEmpty()) {
                 members.add(new Member(memory(clock), true, Duration.ZERO));
                 health.responds(MemoryLockStore.NAME);
@@ -155,11 +158,26 @@ public final class Servers {
             RedisLink looks = looksRole.equals(role) ? writes : redisLink(forLooks.get(i), LinkListener.NONE, run);
             redis.add(new RedisPart(name, looks, run));
             members.add(new Member(
-                    new RedisLockStore(name, writes, looks, redisKeys(), run::age),
+                    migrating(new RedisLockStore(name, writes, looks, redisKeys(), run::age), looks),
                     configuration.redis().required() && !addresses.redlock(),
                     configuration.redis().commandTimeout()));
         }
         return members;
+    }
+
+    private MigratingStore migrating(RedisLockStore store, RedisLink looks) {
+        return new MigratingStore(
+                store,
+                new Format1Redis(vertx, looks, redisKeys()),
+                configuration.triggers().remember());
+    }
+
+    private MigratingStore migrating(MysqlLockStore store) {
+        String table = configuration.mysql().orElseThrow().table();
+        return new MigratingStore(
+                store,
+                new Format1Mysql(store.link(), table, configuration.lockKeys()),
+                configuration.triggers().remember());
     }
 
     private RedisLink redisLink(RedisServer server, LinkListener listener, ServerRun run) {

@@ -48,7 +48,8 @@ class LimitsTest {
     @Test
     void redisAndMysqlHaveTheSame() throws IOException {
         String lua = Files.readString(Path.of("src", "main", "resources", "lua", "store.lua"));
-        assertTrue(lua.contains("#here > " + Limits.LEDGER_BYTES + "\n"));
+        assertTrue(Files.readString(Path.of("src/main/resources/lua/read-ledger.lua"))
+                .contains("#ledger > " + Limits.LEDGER_BYTES + " then"));
         assertTrue(lua.contains(":sub(1, " + Limits.OWNER_CHARACTERS + ")"));
         assertTrue(Files.readString(Path.of("conf", "schema.sql"))
                 .contains("ledger VARBINARY(" + Limits.LEDGER_BYTES + ")"));

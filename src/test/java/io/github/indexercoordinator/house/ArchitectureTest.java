@@ -44,6 +44,7 @@ final class ArchitectureTest {
             "trigger",
             "lock.memory",
             "lock.mysql",
+            "migration",
             "lock.redis",
             "lock",
             "event.redis",

@@ -106,6 +106,47 @@ final class RaceTest {
     }
 
     @Test
+    void unknownFieldsComeFromTheNewestStoredCopyAndNotFromMemory() {
+        redis.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE, "quota", 1, "removed", true));
+        mysql.remembers("price", new JsonObject(redis.ledger("price")));
+        assertInstanceOf(Outcome.Refused.class, web1.ask().result());
+        redis.remembers("price", JsonObject.of("pause", 2, "quota", 2));
+
+        web1.granted();
+
+        assertThat(redis.ledger("price"))
+                .contains("\"quota\":2")
+                .doesNotContain("removed")
+                .isEqualTo(mysql.ledger("price"));
+    }
+
+    @Test
+    void aCorruptCopyIsRepairedEvenWhileTheJobIsPaused() {
+        mysql.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE));
+        redis.remembers("price", JsonObject.of("pausedUntil", "garbage"));
+
+        assertInstanceOf(Outcome.Refused.class, web1.ask().result());
+
+        assertThat(new JsonObject(redis.ledger("price")).getLong("pausedUntil")).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aNewerFormatBlocksNewRunsAndIsNeverOverwritten() {
+        Grant grant = web1.granted();
+        Lease lease = web1.lease(grant);
+        redis.remembers("price", JsonObject.of("format", 3));
+        time.advance(TTL.multipliedBy(2));
+        assertThat(web1.losses).isEmpty();
+
+        assertThat(lease.release(ledger -> ledger, web1.neverBegan(grant.run())).succeeded())
+                .isTrue();
+        assertInstanceOf(Outcome.Unanswered.class, web2.ask().result());
+
+        assertThat(redis.owner("price")).isEmpty();
+        assertThat(redis.ledger("price")).isEqualTo("{\"format\":3}");
+    }
+
+    @Test
     void theSecondIsToldWhoWasFaster() {
         Grant grant = web1.granted();
         assertEquals(grant.run().token(), redis.owner("price"));

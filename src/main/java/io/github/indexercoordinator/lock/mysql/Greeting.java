@@ -2,6 +2,7 @@ package io.github.indexercoordinator.lock.mysql;
 
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.MysqlSession;
+import io.github.indexercoordinator.migration.Format1Mysql;
 import io.vertx.core.Future;
 import java.util.List;
 import org.slf4j.Logger;
@@ -28,7 +29,7 @@ final class Greeting {
                 .recover(cause ->
                         cause instanceof LinkFailure failure && failure.code().equals(UNKNOWN_TABLE)
                                 ? make(session, failure)
-                                : Future.failedFuture(unusable(cause)));
+                                : upgrade(session, cause));
     }
 
     /** Fails if the table cannot be read. */
@@ -41,6 +42,15 @@ final class Greeting {
                 .onSuccess(made -> LOG.info("created the table {} in MySQL", names.table()))
                 .compose(made -> look(session))
                 .recover(cause -> Future.failedFuture(unmakeable(cause, missing)));
+    }
+
+    private Future<Void> upgrade(MysqlSession session, Throwable cause) {
+        if (!(cause instanceof LinkFailure failure && failure.code().equals(UNKNOWN_COLUMN))) {
+            return Future.failedFuture(cause);
+        }
+        return Format1Mysql.addColumns(session, names.database(), names.table())
+                .compose(added -> look(session))
+                .recover(still -> Future.failedFuture(unusable(still)));
     }
 
     private Throwable unmakeable(Throwable cause, LinkFailure missing) {

@@ -25,7 +25,16 @@ public record RedisKeys(LockKeys locks, String channels, String history, String 
 
     /** The same for the key of a lock. */
     public static String ledgerOf(String lock) {
-        return lock.contains("{") ? lock + ":ledger" : "{" + lock + "}:ledger";
+        return companionOf(lock, "ledger");
+    }
+
+    /** Another key in the lock's slot, such as {@code {indexer_lock:price}:paused}. */
+    public String companion(String name, String suffix) {
+        return companionOf(lock(name), suffix);
+    }
+
+    private static String companionOf(String lock, String suffix) {
+        return (lock.contains("{") ? lock : "{" + lock + "}") + ":" + suffix;
     }
 
     /** Where events are published, {@code indexer:events:released:price}; empty for a name that a program has chosen: nowhere. */

@@ -70,8 +70,7 @@ public final class RedisLockStore implements LockStore {
 
     @Override
     public Future<View> look(List<String> names) {
-        return looks.run(STORE, keys(names), List.of(Integer.toString(names.size())))
-                .map(answer -> view(answer, names));
+        return run(looks, keys(names), List.of(Integer.toString(names.size()))).map(answer -> view(answer, names));
     }
 
     @Override
@@ -98,9 +97,24 @@ public final class RedisLockStore implements LockStore {
                     Integer.toString(keys.entries()),
                     Long.toString(keys.keep().toMillis())));
         });
-        return writes.run(STORE, used, arguments)
+        return run(writes, used, arguments)
                 .map(answer ->
                         answer != null && answer.size() == 2 ? done(answer, write) : view(answer, write.names()));
+    }
+
+    /** Runs store.lua, which first asks for a change of the {@link PauseKey} to be copied into the ledger. */
+    private static Future<@Nullable Response> run(RedisLink link, List<String> scriptKeys, List<String> arguments) {
+        return link.run(STORE, scriptKeys, arguments).compose(reply -> {
+            Optional<PauseKey> change = PauseKey.changeIn(reply);
+            if (change.isEmpty()) {
+                return Future.succeededFuture(reply);
+            }
+            return link.run(
+                            PauseKey.COPY,
+                            scriptKeys.subList(0, 1),
+                            change.get().copyArguments(KEPT))
+                    .compose(copied -> run(link, scriptKeys, arguments));
+        });
     }
 
     @Override
@@ -119,8 +133,9 @@ public final class RedisLockStore implements LockStore {
     }
 
     private List<String> keys(List<String> names) {
-        List<String> all = new ArrayList<>(names.size() + 2);
+        List<String> all = new ArrayList<>(names.size() + 4);
         all.add(keys.ledger(names.get(0)));
+        all.add(keys.companion(names.get(0), "paused"));
         names.forEach(name -> all.add(keys.lock(name)));
         return all;
     }

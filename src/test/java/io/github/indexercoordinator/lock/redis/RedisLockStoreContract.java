@@ -120,7 +120,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aLedgerThatIsNoneCountsAsEmptyAndIsReplaced() throws Exception {
+    void anUnusableLedgerIsShownAsCorruptAndIsReplaced() throws Exception {
         tell("set", keys.ledger("price"), "of another type");
         tell(
                 "eval",
@@ -128,10 +128,10 @@ abstract class RedisLockStoreContract extends LockStoreContract {
                 "1",
                 keys.ledger("stock"),
                 Limits.LEDGER_BYTES + 1);
-        assertEquals("", look("price").ledger());
-        assertEquals("", look("stock").ledger());
-        assertTrue(hold(List.of("price"), "", "{}", "a", TTL).applied());
-        assertTrue(hold(List.of("stock"), "", "{}", "a", TTL).applied());
+        assertEquals("(not a ledger)", look("price").ledger());
+        assertEquals("(not a ledger)", look("stock").ledger());
+        assertTrue(hold(List.of("price"), "(not a ledger)", "{}", "a", TTL).applied());
+        assertTrue(hold(List.of("stock"), "(not a ledger)", "{}", "a", TTL).applied());
         assertEquals("{}", look("price").ledger());
         assertEquals("{}", look("stock").ledger());
     }

@@ -1,0 +1,89 @@
+package io.github.indexercoordinator.lock.redis;
+
+import io.github.indexercoordinator.link.RedisScript;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.lock.StoredLedger;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import io.vertx.redis.client.Response;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change to the key {@code {indexer_lock:JOB}:paused}, which scripts set to pause a job and delete to resume it. Each
+ * change is copied into the ledger once, so that it acts like any other pause and {@code resume} can end it.
+ *
+ * @param clock the server's time, in microseconds since 1970
+ * @param value the reason, or JSON with {@code by}, {@code reason} and {@code since}
+ * @param expiry milliseconds since 1970; 0 if the key is gone
+ * @param previousExpiry that of the key when it was last copied
+ */
+record PauseKey(long clock, String ledger, String value, long expiry, long previousExpiry, String ledgerDigest) {
+    static final RedisScript COPY = RedisScript.ofResource("/lua/copy-pause-key.lua");
+
+    private static final int CHANGED = -1;
+    private static final long MICROS_PER_MINUTE = 60_000_000;
+    private static final String UNKNOWN = "unknown";
+
+    /** The change that store.lua reported instead of carrying out a call. */
+    static Optional<PauseKey> changeIn(@Nullable Response reply) {
+        if (reply == null || reply.get(0).toInteger() != CHANGED) {
+            return Optional.empty();
+        }
+        return Optional.of(new PauseKey(
+                reply.get(1).toLong(),
+                reply.get(2).toString(),
+                reply.get(3).toString(),
+                reply.get(4).toLong(),
+                reply.get(5).toLong(),
+                reply.get(6).toString()));
+    }
+
+    List<String> copyArguments(Duration keep) {
+        return List.of(
+                ledgerDigest,
+                StoredLedger.update(ledger, this::applyTo),
+                Long.toString(expiry),
+                Long.toString(keep.toSeconds()));
+    }
+
+    private Ledger applyTo(Ledger stored) {
+        // A number from the clock also outranks pauses and resumptions that only another store knows.
+        int number = Math.max(stored.pause().number() + 1, (int) (clock / MICROS_PER_MINUTE));
+        if (expiry > 0) {
+            return stored.paused(toPause(number));
+        }
+        boolean deletedEarly = stored.pause().until() == previousExpiry * 1000
+                && stored.pause().until() > clock;
+        return deletedEarly ? stored.paused(new Pause(number, 0, "", "", 0)) : stored;
+    }
+
+    private Pause toPause(int number) {
+        Pause plain = new Pause(number, expiry * 1000, UNKNOWN, shortened(value), clock / 1000);
+        try {
+            if (!(Json.decodeValue(value) instanceof JsonObject json)) {
+                return plain;
+            }
+            return new Pause(
+                    number,
+                    plain.until(),
+                    json.getValue("by") instanceof String by ? shortened(by) : UNKNOWN,
+                    json.getValue("reason") instanceof String reason ? shortened(reason) : "",
+                    json.getValue("since") instanceof String since
+                            ? Instant.parse(since).toEpochMilli()
+                            : plain.since());
+        } catch (DecodeException | DateTimeException | ArithmeticException plainText) {
+            return plain;
+        }
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), Pause.LONGEST_REASON));
+    }
+}
