@@ -1,0 +1,125 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A node that keeps its name, port and configuration while it is restarted from the jars of different releases. */
+final class JarNode implements AutoCloseable {
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final int port = RedisProcess.freePort();
+    private final Path folder;
+    private final Path file;
+    private final Path log;
+    private Path jar = Release.CURRENT_JAR;
+    private @Nullable Process process;
+
+    JarNode(String name, Path folder, String settings) throws IOException {
+        this.folder = folder;
+        String own = "node: %s\nhttp: { port: %d, token: not-a-secret }\n".formatted(name, port);
+        file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);
+        log = folder.resolve(name + ".log");
+    }
+
+    /** Stops the node if it is running, starts it from a jar, and waits until it is ready. */
+    void start(Path release) throws Exception {
+        stop();
+        jar = release;
+        Process started = program("run")
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(log.toFile()))
+                .start();
+        process = started;
+        eventually("the node is ready", () -> {
+            assertThat(started.waitFor(100, TimeUnit.MILLISECONDS))
+                    .as("exited: %s", log())
+                    .isFalse();
+            return log().contains("started") && isReady();
+        });
+    }
+
+    private boolean isReady() throws InterruptedException {
+        try {
+            return http("GET", "/health/ready", "").statusCode() == 200;
+        } catch (IOException notListening) {
+            return false;
+        }
+    }
+
+    private ProcessBuilder program(String... arguments) {
+        ProcessBuilder builder = Programs.java("-jar", jar.toString(), "-c", file.toString());
+        builder.command().addAll(List.of(arguments));
+        builder.environment().put("XDG_STATE_HOME", folder.toString());
+        return builder.directory(folder.toFile());
+    }
+
+    /** Runs a subcommand of the node's release with the node's configuration. */
+    @CanIgnoreReturnValue
+    String command(String... arguments) throws Exception {
+        return Programs.run(program(arguments));
+    }
+
+    @CanIgnoreReturnValue
+    HttpResponse<String> http(String method, String path, String body) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .header("Authorization", "Bearer not-a-secret")
+                .timeout(Duration.ofSeconds(30))
+                .build();
+        return CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    JsonObject get(String path) throws IOException, InterruptedException {
+        return new JsonObject(http("GET", path, "").body());
+    }
+
+    /** Triggers a job and returns the event that answers the trigger; empty if the node did not accept it. */
+    @CanIgnoreReturnValue
+    JsonObject trigger(String job, String id) throws IOException, InterruptedException {
+        String body = http("POST", "/api/triggers/" + job + "?decision=true&id=" + id, "")
+                .body();
+        return new JsonObject(body).getJsonObject("decision", new JsonObject());
+    }
+
+    void awaitDone(String job, String id) throws Exception {
+        eventually(
+                "trigger " + id + " has had its run",
+                () -> get("/api/indexers/" + job + "?triggerId=" + id).getBoolean("done", false));
+    }
+
+    String log() throws IOException {
+        return Files.readString(log);
+    }
+
+    void stop() {
+        if (process != null) {
+            process.destroy();
+            process.onExit()
+                    .completeOnTimeout(process, 1, TimeUnit.MINUTES)
+                    .join()
+                    .destroyForcibly();
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}

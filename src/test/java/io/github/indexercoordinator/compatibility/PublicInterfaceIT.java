@@ -1,0 +1,42 @@
+package io.github.indexercoordinator.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Every JSON field, socket reply, metric and variable that was recorded from a release still exists. */
+final class PublicInterfaceIT {
+    private static Set<String> observed = Set.of();
+
+    @BeforeAll
+    static void observeThisBuild(@TempDir Path folder) throws Exception {
+        Path socket = folder.resolve("door");
+        try (TestStores stores = new TestStores();
+                JarNode node =
+                        new JarNode("web1", folder, stores.yaml(Setup.BOTH) + Scenario.door(socket) + Scenario.JOBS)) {
+            node.start(Release.CURRENT_JAR);
+            Scenario scenario = new Scenario(node, folder);
+            scenario.play();
+            scenario.observeInterfaces();
+            scenario.observeSocket(socket);
+            observed = scenario.observations();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "FORMAT_2")
+    void nothingWasRemoved(Release release) throws Exception {
+        List<String> missing = new ArrayList<>(Files.readAllLines(release.fixture("interface.txt")));
+        missing.removeAll(observed);
+        assertThat(missing).isEmpty();
+    }
+}

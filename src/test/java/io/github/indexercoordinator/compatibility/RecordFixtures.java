@@ -1,0 +1,70 @@
+package io.github.indexercoordinator.compatibility;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.testing.Site;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedSet;
+
+/**
+ * Records the fixtures in {@code src/test/releases} from real nodes of each release. After changing {@link Scenario},
+ * run {@code scripts/from-tests io.github.indexercoordinator.compatibility.RecordFixtures}.
+ */
+public final class RecordFixtures {
+    private RecordFixtures() {}
+
+    public static void main(String[] arguments) throws Exception {
+        for (Release release : Release.values()) {
+            Files.createDirectories(release.fixture(""));
+            recordDocumentation(release);
+            recordNode(release, Setup.BOTH);
+            recordNode(release, Setup.MYSQL);
+        }
+        // The shared MariaDB stops in a shutdown hook.
+        System.exit(0);
+    }
+
+    private static void recordDocumentation(Release release) throws Exception {
+        List<String> everyKey = Files.readAllLines(release.tree().resolve("conf/coordinator.yaml")).stream()
+                .map(line -> line.replaceFirst("^( *)#(?=\\w|  )", "$1"))
+                .filter(line -> !line.matches(" *(#.*)?"))
+                .toList();
+        Files.write(release.fixture("coordinator.yaml"), everyKey);
+        List<String> acl = Files.readAllLines(release.tree().resolve("docs/operations.md")).stream()
+                .filter(line -> line.startsWith("ACL SETUSER"))
+                .toList();
+        Files.write(release.fixture("acl.txt"), acl);
+    }
+
+    private static void recordNode(Release release, Setup setup) throws Exception {
+        try (Site site = new Site("fixtures");
+                TestStores stores = new TestStores()) {
+            Path socket = site.folder().resolve("door");
+            String door = release == Release.FORMAT_1 ? "" : Scenario.door(socket);
+            try (JarNode node = new JarNode("web1", site.folder(), stores.yaml(setup) + door + Scenario.JOBS)) {
+                node.start(release.jar());
+                Scenario scenario = new Scenario(node, site.folder());
+                scenario.play();
+                if (setup == Setup.BOTH) {
+                    scenario.observeInterfaces();
+                    if (!door.isEmpty()) {
+                        scenario.observeSocket(socket);
+                    }
+                    Files.write(release.fixture("interface.txt"), withoutImplied(scenario.observations()));
+                }
+            }
+            StoredData.record(release, stores, setup);
+        }
+    }
+
+    /** A line that gives a field's type or its members already implies that the field exists. */
+    private static List<String> withoutImplied(SortedSet<String> lines) {
+        return lines.stream()
+                .filter(line -> lines.stream()
+                        .noneMatch(other -> other.startsWith(line + " ")
+                                || other.startsWith(line + ".")
+                                || other.startsWith(line + "[")))
+                .toList();
+    }
+}

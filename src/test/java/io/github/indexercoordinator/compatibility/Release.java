@@ -1,0 +1,56 @@
+package io.github.indexercoordinator.compatibility;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** An earlier release. Both call themselves 0.1.0, so they are named after the format of their stored data. */
+enum Release {
+    FORMAT_1("54bbb14"),
+    FORMAT_2("51e1fd7");
+
+    static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
+
+    private static final String BUILD = """
+            set -euo pipefail
+            git archive "$1" | tar -x -C "$2"
+            cd "$2"
+            # Static analysis takes most of the build time and does not change the classes.
+            sed -i '/-Xplugin:ErrorProne/d; /-Werror/d' pom.xml
+            ./mvnw --batch-mode --quiet -Dmaven.test.skip -Dspotless.check.skip package
+            touch built
+            """;
+
+    private final String commit;
+
+    Release(String commit) {
+        this.commit = commit;
+    }
+
+    Path fixture(String name) {
+        return Path.of("src/test/releases", commit, name);
+    }
+
+    String read(String fixture) throws IOException {
+        return Files.readString(fixture(fixture));
+    }
+
+    /** The release's built source tree, cached in {@code $RELEASE_CACHE} or {@code target/releases}. */
+    synchronized Path tree() throws Exception {
+        Path tree = Path.of(System.getenv().getOrDefault("RELEASE_CACHE", "target/releases"), commit)
+                .toAbsolutePath();
+        if (!Files.exists(tree.resolve("built"))) {
+            Process lookup = new ProcessBuilder("bash", "-c", "git cat-file -e " + commit).start();
+            assumeTrue(lookup.waitFor() == 0, "needs git and a clone with full history");
+            Files.createDirectories(tree);
+            Programs.run(new ProcessBuilder("bash", "-c", BUILD, "build", commit, tree.toString()));
+        }
+        return tree;
+    }
+
+    Path jar() throws Exception {
+        return tree().resolve("target/indexer-coordinator.jar");
+    }
+}

@@ -1,0 +1,107 @@
+package io.github.indexercoordinator.compatibility;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.RedisProbe;
+import io.vertx.core.json.JsonArray;
+import io.vertx.redis.client.Response;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** Dumps and restores the contents of the stores. Timestamps are recorded relative to the moment of the dump. */
+final class StoredData {
+    private static final Pattern TIMESTAMP = Pattern.compile("\\b1\\d{12}(\\d{3})?\\b");
+    private static final Pattern RELATIVE = Pattern.compile("<now([+-]\\d+)(ms|us)>");
+
+    private StoredData() {}
+
+    static void record(Release release, TestStores stores, Setup setup) throws Exception {
+        long now = System.currentTimeMillis();
+        String schema =
+                Files.readString(release.tree().resolve("conf/schema.sql")).replaceAll("(?m)^--.*\n| COMMENT '.*'", "");
+        if (setup.hasRedis()) {
+            Files.writeString(release.fixture("redis.jsonl"), relative(dump(stores.redis()), now));
+        }
+        Files.writeString(release.fixture(sqlFixture(setup)), schema + relative(dump(stores.mysql()), now));
+    }
+
+    static void restore(Release release, TestStores stores, Setup setup) throws Exception {
+        long now = System.currentTimeMillis();
+        if (setup.hasRedis()) {
+            for (String line :
+                    absolute(release.read("redis.jsonl"), now).lines().toList()) {
+                JsonArray command = new JsonArray(line);
+                stores.redis()
+                        .tell(command.getString(0), command.stream().skip(1).toArray());
+            }
+        }
+        if (setup.hasMysql()) {
+            stores.mysql().tell(absolute(release.read(sqlFixture(setup)), now).strip());
+        }
+    }
+
+    /** Next to Redis, MySQL does not receive every pending trigger. */
+    private static String sqlFixture(Setup setup) {
+        return setup.hasRedis() ? "mysql.sql" : "mysql-only.sql";
+    }
+
+    private static String dump(RedisProbe redis) throws Exception {
+        List<JsonArray> commands = new ArrayList<>();
+        for (String key : new TreeSet<>(redis.list("KEYS", "*"))) {
+            String type = redis.tell("TYPE", key);
+            if (type.equals("string")) {
+                commands.add(JsonArray.of("SET", key, redis.tell("GET", key)));
+            } else if (type.equals("hash")) {
+                JsonArray command = JsonArray.of("HSET", key);
+                for (String field : redis.list("HKEYS", key)) {
+                    command.add(field).add(redis.tell("HGET", key, field));
+                }
+                commands.add(command);
+            } else if (type.equals("stream")) {
+                for (Response entry : Objects.requireNonNull(redis.ask("XRANGE", key, "-", "+"))) {
+                    JsonArray command = JsonArray.of("XADD", key, entry.get(0).toString());
+                    entry.get(1).forEach(word -> command.add(word.toString()));
+                    commands.add(command);
+                }
+            }
+            String ttl = redis.tell("PTTL", key);
+            if (!ttl.startsWith("-")) {
+                commands.add(JsonArray.of("PEXPIRE", key, ttl));
+            }
+        }
+        return String.join("\n", commands.stream().map(JsonArray::encode).toList()) + "\n";
+    }
+
+    private static String dump(MysqlProbe mysql) throws Exception {
+        StringBuilder sql = new StringBuilder();
+        for (String table : List.of("indexer_lock", "indexer_lock_done")) {
+            String columns = mysql.tell("""
+                    SELECT GROUP_CONCAT('QUOTE(`', column_name, '`)' ORDER BY ordinal_position)
+                    FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = '%s'""".formatted(table));
+            if (!columns.equals("null")) {
+                String rows = mysql.tell("SELECT GROUP_CONCAT('(', CONCAT_WS(', ', %s), ')' SEPARATOR ',\n') FROM %s"
+                        .formatted(columns, table));
+                sql.append("INSERT INTO %s VALUES\n%s;\n".formatted(table, rows));
+            }
+        }
+        return sql.toString();
+    }
+
+    private static String relative(String text, long now) {
+        return TIMESTAMP
+                .matcher(text)
+                .replaceAll(time -> time.group(1) == null
+                        ? "<now%+dms>".formatted(Long.parseLong(time.group()) - now)
+                        : "<now%+dus>".formatted(Long.parseLong(time.group()) - now * 1000));
+    }
+
+    private static String absolute(String text, long now) {
+        return RELATIVE.matcher(text)
+                .replaceAll(offset -> Long.toString(
+                        (offset.group(2).equals("ms") ? now : now * 1000) + Long.parseLong(offset.group(1))));
+    }
+}

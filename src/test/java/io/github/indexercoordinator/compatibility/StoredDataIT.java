@@ -1,0 +1,159 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.LockStore;
+import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.migration.MigratingStore;
+import io.vertx.core.Future;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Data that real nodes of earlier releases stored opens without loss. */
+final class StoredDataIT {
+    private static final String PAUSE_KEY = "{indexer_lock:paused}:paused";
+
+    @AutoClose
+    private final TestStores stores = new TestStores();
+
+    @ParameterizedTest
+    @CsvSource({"FORMAT_1,REDIS", "FORMAT_1,MYSQL", "FORMAT_1,BOTH", "FORMAT_2,REDIS", "FORMAT_2,MYSQL", "FORMAT_2,BOTH"
+    })
+    void everyStateIsRead(Release release, Setup setup) throws Exception {
+        StoredData.restore(release, stores, setup);
+        assertScenarioState(connect(setup));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theDocumentedAclIsSufficient(Release release) throws Exception {
+        StoredData.restore(release, stores, Setup.REDIS);
+        assertThat(stores.redisServer().ask(release.read("acl.txt").strip().split(" ", -1)))
+                .isEqualTo("OK");
+        String yaml = stores.yaml(Setup.REDIS).replace("redis://", "redis://coordinator:PASSWORD@");
+        assertScenarioState(stores.connect(yaml).operations());
+    }
+
+    private static void assertScenarioState(LockOperations jobs) {
+        LockStatus succeeded = answer(jobs.status("succeeded"));
+        assertThat(succeeded.state()).isEqualTo(LockStatus.State.IDLE);
+        assertThat(succeeded.ledger().last().info().outcome()).isEqualTo("succeeded");
+        assertThat(succeeded.ledger().last().info().node()).isEqualTo("web1");
+        assertThat(List.of("first", "second", "third"))
+                .filteredOn(succeeded::done)
+                .containsExactly("first", "second");
+        assertThat(answer(jobs.status("failed")).state()).isEqualTo(LockStatus.State.FAILING);
+
+        LockStatus paused = answer(jobs.status("paused"));
+        assertThat(paused.pausedFor().orElseThrow()).isBetween(Duration.ofHours(23), Duration.ofHours(24));
+        assertThat(paused.ledger().pause().reason()).isEqualTo("deploy");
+
+        assertThat(answer(jobs.status("queued")).waiting().map(Ledger.Request::trigger))
+                .contains("second");
+        LockStatus interrupted = answer(jobs.status("interrupted"));
+        assertThat(interrupted.ledger().owed()).isTrue();
+        assertThat(interrupted.done("first")).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
+    void simultaneousAndRepeatedImportsChangeNothing(Setup setup) throws Exception {
+        StoredData.restore(Release.FORMAT_1, stores, setup);
+        List<LockOperations> nodes = List.of(connect(setup), connect(setup), connect(setup));
+        answer(Future.all(nodes.stream().map(node -> node.status("queued")).toList()));
+        Ledger imported = answer(nodes.get(0).status("queued")).ledger();
+        assertThat(answer(nodes.get(0).resume("paused")).status().pausedFor()).isPresent();
+
+        LockOperations restarted = connect(setup);
+        assertThat(answer(restarted.status("queued")).ledger()).isEqualTo(imported);
+        assertThat(answer(restarted.status("paused")).pausedFor()).isEmpty();
+    }
+
+    @Test
+    void noOldDataIsDeleted() throws Exception {
+        StoredData.restore(Release.FORMAT_1, stores, Setup.BOTH);
+        List<String> keys = stores.redis().list("KEYS", "{indexer_lock:*");
+        String oldColumns = "SELECT GROUP_CONCAT(fence, outcome, paused_until, pending_mark) FROM indexer_lock";
+        String rows = stores.mysql().tell(oldColumns);
+
+        assertScenarioState(connect(Setup.BOTH));
+
+        assertThat(stores.redis().list("KEYS", "*")).containsAll(keys);
+        assertThat(stores.mysql().tell(oldColumns)).isEqualTo(rows);
+    }
+
+    @Test
+    void aFenceAheadOfTheClockIsKept() throws Exception {
+        stores.redis().tell("SET", "{indexer_lock:price}:fence", "4000000000000000");
+        LockStatus status = answer(connect(Setup.REDIS).status("price"));
+        assertThat(status.ledger().fence()).isEqualTo(4_000_000_000_000_000L);
+        assertThat(status.state()).isEqualTo(LockStatus.State.IDLE);
+    }
+
+    @Test
+    void withoutTheAlterPrivilegeTheErrorGivesTheStatement() throws Exception {
+        StoredData.restore(Release.FORMAT_1, stores, Setup.MYSQL);
+        stores.mysql().tell("CREATE USER IF NOT EXISTS unprivileged@'127.0.0.1'");
+        stores.mysql().tell("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON * TO unprivileged@'127.0.0.1'");
+        String yaml = stores.yaml(Setup.MYSQL).replace("//test@", "//unprivileged@");
+
+        String error = String.valueOf(catchThrowable(() -> stores.connect(yaml)));
+        stores.mysql().tell(error.replaceFirst("(?s).*(ALTER TABLE [^;]*);.*", "$1"));
+
+        assertScenarioState(stores.connect(yaml).operations());
+    }
+
+    @Test
+    void thePauseKeyCanBeSetAndDeletedByHand() throws Exception {
+        LockOperations jobs = connect(Setup.BOTH);
+        answer(jobs.resume("paused"));
+        stores.redis().tell("SET", PAUSE_KEY, "why", "PX", 600_000);
+        assertThat(answer(jobs.status("paused")).ledger().pause().reason()).isEqualTo("why");
+
+        stores.redis().tell("DEL", PAUSE_KEY);
+        assertThat(answer(jobs.status("paused")).pausedFor()).isEmpty();
+
+        stores.redis().tell("SET", PAUSE_KEY, "until further notice");
+        assertThat(answer(jobs.status("paused")).pausedFor().orElseThrow()).isGreaterThan(Pause.LONGEST);
+
+        answer(jobs.pause("paused", new Pause.Order(Pause.USUAL, "ops", "by command")));
+        stores.redis().tell("DEL", PAUSE_KEY);
+        assertThat(answer(jobs.status("paused")).ledger().pause().reason()).isEqualTo("by command");
+    }
+
+    @Test
+    void aNewerFormatIsReportedAndNotOverwritten() throws Exception {
+        String newer = "{\"format\":3,\"fence\":\"a.1\"}";
+        stores.redis().tell("HSET", "{indexer_lock:price}:ledger", "ledger", newer);
+        LockOperations jobs = connect(Setup.REDIS);
+
+        assertThatThrownBy(() -> answer(jobs.resume("price"))).hasMessageContainingAll("format 3", "upgrade");
+        assertThat(answer(jobs.status("price")).faults()).containsOnlyKeys("redis");
+        assertThat(stores.redis().tell("HGET", "{indexer_lock:price}:ledger", "ledger"))
+                .isEqualTo(newer);
+    }
+
+    @Test
+    void theMigratingStoreForwardsEveryMethod() {
+        assertThat(MigratingStore.class.getMethods())
+                .extracting(Method::getDeclaringClass)
+                .noneMatch(LockStore.class::equals);
+    }
+
+    private LockOperations connect(Setup setup) throws Exception {
+        return stores.connect(stores.yaml(setup)).operations();
+    }
+}
