@@ -43,14 +43,20 @@ final class UnconfirmedGrant {
     }
 
     /**
-     * The write that frees the locks and publishes the run's end. It changes the ledger, so the store refuses the
-     * grant's write if that arrives later.
+     * The write that frees the locks and publishes the run's end. If the grant's write could still apply, it changes
+     * the ledger so that the store refuses that write. A ledger that has moved on keeps its last run, which may hold
+     * the lock now.
      *
      * @param clock the store's, in microseconds since 1970
      */
     Write retraction(LockStore store, Copy copy, Ledger ledger, long clock) {
         retracting = true;
-        return free(store, copy, ledger.ended(run.neverBegan(preceding, clock / 1000), false));
+        boolean affected =
+                copy.text().equals(pending.get(store)) || ledger.last().token().equals(run.token());
+        Ledger next = affected ? ledger.ended(run.neverBegan(preceding, clock / 1000), false) : ledger;
+        Optional<Announcement> event =
+                store.announces() ? Optional.of(contest.announcing().neverBegan(run)) : Optional.empty();
+        return Write.free(contest.names(), copy, next, run.token(), event);
     }
 
     /** Keeps sending the retraction to the stores that have not applied it, once per heartbeat. */
@@ -70,17 +76,8 @@ final class UnconfirmedGrant {
                         }));
     }
 
-    /** Leaves a ledger alone that has moved on: it may describe a run that holds the lock now. */
     private Write lateRetraction(LockStore store, View view) {
         Copy copy = Copy.of(view.ledger());
-        boolean affected = copy.text().equals(pending.get(store))
-                || copy.ledger().last().token().equals(run.token());
-        return affected ? retraction(store, copy, copy.ledger(), view.clock()) : free(store, copy, copy.ledger());
-    }
-
-    private Write free(LockStore store, Copy copy, Ledger next) {
-        Optional<Announcement> event =
-                store.announces() ? Optional.of(contest.announcing().neverBegan(run)) : Optional.empty();
-        return Write.free(contest.names(), copy, next, run.token(), event);
+        return retraction(store, copy, copy.ledger(), view.clock());
     }
 }

@@ -388,4 +388,19 @@ final class RaceTest {
         assertInstanceOf(
                 Outcome.Granted.class, web1.race.run(List::of, () -> false).result());
     }
+
+    @Test
+    void retractionDoesNotMakeTheCurrentHolderLookForeign() {
+        mysql.silent = true;
+        redis.announces = true;
+        redis.answersLost = true;
+        time.advance(TTL);
+        assertInstanceOf(Outcome.Unanswered.class, web1.ask().result());
+        redis.answersLost = false;
+        redis.forget();
+        String holder = "web2:1:0123456789abcdef";
+        redis.running("price", holder, Duration.ofSeconds(1), TTL);
+        assertInstanceOf(Outcome.Refused.class, web1.ask().result());
+        assertThat(Copy.of(redis.ledger("price")).ledger().last().token()).isEqualTo(holder);
+    }
 }

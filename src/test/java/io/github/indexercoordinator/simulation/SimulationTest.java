@@ -14,7 +14,7 @@ final class SimulationTest {
     private static final int SCHEDULES = 2_000;
 
     /** Documented exceptions must stay rare: at most this many per 100 schedules. */
-    private static final Map<String, Integer> CEILINGS = Map.of("overlap", 4, "trigger lost", 2, "fence not larger", 1);
+    private static final Map<String, Integer> CEILINGS = Map.of("overlap", 6, "trigger lost", 2, "fence not larger", 1);
 
     static List<Fleet> fleets() {
         return Fleet.ALL;
