@@ -16,7 +16,9 @@ public final class Bench {
             "flood",
             "door",
             "cli",
-            "dashboard");
+            "dashboard",
+            "notify",
+            "package");
 
     private Bench() {}
 
@@ -57,6 +59,8 @@ public final class Bench {
             case "door" -> new DoorPart();
             case "cli" -> new CliPart();
             case "dashboard" -> new DashboardPart();
+            case "notify" -> new NotifyPart();
+            case "package" -> new PackagePart();
             default -> new ManyPart();
         };
     }
