@@ -1,45 +1,40 @@
-# Configuration of indexer-coordinator: every key there is, each with its default.
-# "#key:" is an example that is not in force; all other "#" lines explain.
-#
-# Any key can be set from the environment instead: its path in upper case after COORDINATOR_, with "_" between,
-# so lock.keyPrefix is COORDINATOR_LOCK_KEY_PREFIX. A list is comma-separated, a command or a map is JSON.
-# Within values, ${NAME} and ${NAME:-default} are replaced from the environment; $${ stands for ${ itself.
-# Durations carry their unit: 500ms, 30s, 5m, 12h, 7d. File names are relative to this file's folder.
-# All nodes of a fleet need the same settings, but for node, credentials, magento.root, stop, http, door, log, directory and env.
+# indexer-coordinator: every key with its default. A line such as "#key:" is an inactive example.
+# Validate changes with "indexer-coordinator config check", then reload the node (SIGHUP).
+# docs/configuration.md covers value syntax, environment variables and which keys must match on all nodes.
 
-# This node's name in locks, events and logs: letters, digits, ".", "_", "-"; at most 63. Empty: the host name.
-# (COORDINATOR_NODE sets it, unless it holds a URL: then it names the node that the command "trigger" falls back to.)
+# This node's name: at most 63 letters, digits, ".", "_" or "-". Empty: the host name.
 node: ""
 
-# Stands before every key, channel and stream, such as "shop1:". Needed as soon as two shops or stages share a
-# Redis, even in different databases of it: publish/subscribe knows no database number.
+# Prefix of every key, channel and stream, such as "shop1:". Required when two fleets share a Redis server,
+# even in different databases, because publish/subscribe ignores the database number.
 namespace: ""
 
+# Maximum concurrent job runs on this node. Further runs go to other nodes or are queued. 0: no limit.
+maxRuns: 0
+
 redis:
-  # standalone: one address, also one that leads to another server after a failover. sentinel: sentinels say where the
-  # primary is. cluster: a Redis Cluster. redlock: 3, 5 or 7 independent servers, of which a majority decides. none: no
-  # Redis at all; this node then works alone, and its locks exclude no other node.
+  # standalone, sentinel, cluster, redlock (3, 5 or 7 independent servers) or none. See docs/redis.md.
+  # With none, locks are kept in MySQL. Without MySQL they are in memory and exclude no other node.
   topology: standalone
-  # rediss:// for TLS. The number at the end is the database; take none that Magento's cache:flush empties.
-  # With topology sentinel: the addresses of all sentinels, such as [redis://10.0.0.1:26379/0, redis://10.0.0.2:26379/0].
-  # With cluster: of some of its servers. With redlock: of all servers.
+  # The server, all sentinels, some cluster members or all Redlock servers. Use rediss:// for TLS, or
+  # unix:///run/redis/redis.sock?db=0 for a socket. Avoid a database that Magento's cache:flush empties.
   uris: [redis://127.0.0.1:6379/0]
-  # What the sentinels call the group: the name in "sentinel monitor NAME ...". For topology sentinel only.
+  # With topology sentinel: the name in "sentinel monitor NAME ...".
   sentinelMaster: ""
-  # User and password; what stands in the address wins. Empty: none.
+  # Credentials in the address override these. Set either password or passwordFile.
   username: ""
   password: ""
-  # A file that holds the password, instead of password. A newline at its end does not count.
   passwordFile: ""
-  # For rediss://, all files in PEM. ca: whom to trust (empty: whom Java trusts); certificate and key: who we are
-  # (both or none); verifyHost: whether the server's certificate must name its host.
+  # PEM files for rediss://.
   tls:
+    # Trusted certificates. Empty: the JVM's.
     ca: ""
+    # Client certificate and private key. Set both or neither.
     certificate: ""
     key: ""
+    # Whether the server's certificate must match its host name.
     verifyHost: true
-  # The login of the sentinels, for topology sentinel; the one above is that of the servers. Without files of its own, tls is
-  # as above.
+  # Credentials for the sentinels themselves. If tls is unchanged here, redis.tls applies.
   sentinel:
     username: ""
     password: ""
@@ -49,133 +44,149 @@ redis:
       certificate: ""
       key: ""
       verifyHost: true
-  # After this long the store does not respond.
+  # Request timeout. A slower store is treated as down.
   commandTimeout: 1s
-  # true: no run without a lease in this store, even if MySQL responds.
+  # true: a run needs a lease in Redis, even if MySQL is up.
   required: false
+  # true: new locks wait until Redis has been up for one TTL, because a restart may have lost locks.
+  waitAfterStart: false
 
-# A MySQL or MariaDB server as a second store of locks. Left out: none is used.
+# MySQL or MariaDB as a lock store, alone or in addition to Redis.
 #mysql:
-#  # mysqls:// for TLS. The database at the end holds the lease rows; Magento's own will do. In the user's name and
-#  # password, write characters like / # % @ : in percent encoding.
+#  # Use mysqls:// for TLS, or append ?socket=/run/mysqld/mysqld.sock for a socket. Magento's database works.
 #  uri: mysql://coordinator@127.0.0.1:3306/magento
-#  # The password, unless it stands in the address; or a file that holds it.
+#  # Set the password in only one of uri, password and passwordFile.
 #  password: ""
 #  passwordFile: ""
-#  # For mysqls://; as for Redis.
+#  # As for Redis.
 #  tls:
 #    ca: ""
 #    certificate: ""
 #    key: ""
 #    verifyHost: true
-#  # Whether GET_LOCK is taken beside the lease row, for programs that know nothing else. It is of no use with Galera clusters
-#  # and multiplexing proxies.
+#  # Also take a GET_LOCK, for programs that check nothing else. Ineffective with Galera or multiplexing proxies.
 #  getLock: true
-#  # GET_LOCK's name; {key} is namespace + lock.keyPrefix + indexer. What exceeds 64 bytes is shortened by a hash.
+#  # The GET_LOCK name. {key} is namespace + lock.keyPrefix + job. Names over 64 bytes are shortened with a hash.
 #  lockName: "{database}|{key}"
-#  # The table of the lease rows; created when missing and permitted.
+#  # The lease table. It is created if it is missing and the user has the privilege.
 #  table: indexer_lock
-#  # After this long the store does not respond.
+#  # Request timeout. A slower store is treated as down.
 #  commandTimeout: 2s
-#  # true: no run without a lease in this store.
+#  # true: a run needs a lease in MySQL, even if Redis is up.
 #  required: false
 
-# Locks and their terms. Always: heartbeat + commandTimeout (of the slower store) + killGrace < ttl, and
-# heartbeat <= ttl / 3.
+# heartbeat + killGrace + the longer commandTimeout must be less than ttl.
 lock:
-  # The key of a lock is namespace + keyPrefix + indexer. Scripts that set the same key exclude us and are excluded.
+  # A lock's key is namespace + keyPrefix + job. Scripts that set the same key share the lock.
   keyPrefix: "indexer_lock:"
-  # How long a lock outlives a node that died, and so how late another takes over. It limits no run. At least 1s.
+  # How long a dead node's lock delays a takeover. It does not limit run time. At least 1s.
   ttl: 60s
-  # How often a lock is renewed while the command runs. Left out: this, or a third of the ttl if that is less.
+  # Lease renewal interval, at most ttl / 3. If omitted: 10s or ttl / 3, whichever is shorter.
   heartbeat: 10s
-  # A message without an id that is published sooner after a start is covered by that run, so that three servers that publish make
-  # one. The command "trigger" always sends an id: there --slot does that.
+  # A published trigger without an id is dropped this soon after a start, except with whenBusy: queue.
+  # The trigger command and HTTP always send an id; use --slot there.
   minInterval: 10s
-  # Between TERM and KILL, when a command must end.
+  # Time between SIGTERM and SIGKILL when a job is stopped.
   killGrace: 5s
 
-# Redis channel of triggers, and for how long a trigger's id is known: it gets one run. The last 50 of each indexer are.
 triggers:
+  # The Redis channel for triggers.
   channel: "indexer:trigger"
+  # How long a trigger id is recognized as a duplicate. Each job keeps its last 50 ids.
   remember: 24h
 
 events:
-  # Events are published on <channel>:<event>:<indexer>.
+  # Events are published on <channel>:<event>:<job>.
   channel: "indexer:events"
-  # How many bytes of a failed command's output go into its "released" event: 0 to 2048.
+  # Bytes of a failed run's output in its "released" event: 0 to 2048.
   outputTail: 1000
 
-# The Redis stream of past events: its key, and how many and how old they may get.
+# The Redis stream of past events: its key, maximum length and maximum age.
 history:
   stream: "indexer:history"
   maxLength: 50000
   keep: 7d
 
-# The installation of Magento on this machine.
+# See docs/magento.md.
 magento:
-  # The folder of bin/magento. Its app/etc/env.php then says mysql.uri, mysql.password, the beginning of mysql.table,
-  # defaults.directory and defaults.command, wherever these are not written here. Empty: none, all is as written here.
+  # Magento's root directory. Its app/etc/env.php supplies the MySQL settings that are not set here.
   root: ""
-  # true: the indexers and their groups are those that Magento has; what stands below "indexers" is stronger, key by key.
+  # true: add Magento's indexers and their groups as jobs. Keys under "indexers" override them.
   discover: false
-  # true: every minute an entry "index_cron" does the work of Magento's cron group "index", which must then be taken out of
-  # the crontab of every server (docs/magento.md).
+  # true: a job named index_cron replaces Magento's "index" cron group. Remove that group from every crontab.
   indexCron: false
+  # Changelog poll interval, such as 1s. 0s: changes are applied once a minute only.
+  watch: 0s
 
 stop:
-  # How long a stopping node waits for its running commands before it ends them. wait + lock.killGrace + 5s must stay
-  # below systemd's TimeoutStopSec or Kubernetes' terminationGracePeriodSeconds.
+  # How long a stopping node waits for running jobs before it kills them. Keep wait + lock.killGrace + 5s below
+  # systemd's TimeoutStopSec or Kubernetes' terminationGracePeriodSeconds.
   wait: 0s
 
 http:
-  # Elsewhere than on loopback, triggers and reads need the token.
+  # On any address other than loopback, triggers and reads also need the token.
   host: 127.0.0.1
-  # 0: any free port; the log says which.
+  # 0: any free port, which is logged.
   port: 8085
-  # Needed for what changes things, and to read what commands have printed. Empty: one is made at first start, in a file that only this user can read.
+  # Required for changes and for job output. Set one of these, or the node generates a token in its state directory.
   token: ""
-  # A file that holds the token, instead of token.
   tokenFile: ""
+  # The dashboard's address behind a reverse proxy, such as https://ops.example.com/coordinator/.
+  publicUrl: ""
 
-# Where programs of this host get locks that last as long as they are connected: docs/door.md.
+# The local socket through which programs on this host take locks. See docs/door.md.
 door:
-  # A Unix socket, such as /run/indexer-coordinator/door. Empty: none.
+  # A path such as /run/indexer-coordinator/door, in a directory that only the node's user can write. Empty: none.
   socket: ""
-  # Who may connect, as for chmod: 660 is the node's user and the group below, 666 everybody on this host.
+  # Permissions, as for chmod: 660 admits the node's user and the group, 666 every local user.
   mode: "660"
-  # The socket's group. Empty: that of the node's user.
+  # The socket's group. The node's user must be a member. Empty: that user's primary group.
   group: ""
 
 log:
-  # logfmt or json: one line a message in either.
+  # logfmt or json
   format: logfmt
   # trace, debug, info, warn or error
   level: info
 
-# For every indexer that says nothing else.
+notify:
+  # Consecutive failures before a job is reported.
+  failures: 1
+  # Interval between reminders of an open problem. 0s: never.
+  remind: 24h
+  # Any number of these:
+  # - webhook: https://alerts.example.com/hook
+  # - slack: ${SLACK_WEBHOOK_URL}
+  # - mail: { uri: "smtps://user:password@mail.example.com", from: cron@example.com, to: [ops@example.com] }
+  # - command: [/usr/local/bin/page]
+  targets: []
+
+# Every job inherits these. docs/configuration.md#job-keys describes each key.
 defaults:
-  # Program and arguments, never a shell line; {indexer} is replaced. It must bear being repeated.
+  # The program and its arguments. For shell syntax, write [sh, -c, 'LINE'].
   command: [bin/magento, "indexer:reindex", "{indexer}"]
-  # Where it runs; looked up anew for each run, so a symlink may be switched.
   directory: /var/www/html
-  # A command is ended after this long. Far above the longest honest run; 0s: never.
+  env: {}
   timeout: 12h
-  # A trigger that finds its indexer running: skip is content with the present run; queue has one more follow it, however many ask.
+  waitForChildren: 5s
+  # skip or queue
   whenBusy: skip
-  # When an indexer runs by itself, on one node of the fleet: a cron expression of five fields, such as "*/10 * * * *",
-  # in quotes. Empty: only when asked.
+  # repeat or fail. Use fail for jobs that are not safe to rerun, such as sending mail.
+  onInterrupt: repeat
+  # A cron expression in quotes, such as "*/10 * * * *" or "@daily".
   schedule: ""
-  # The time zone that its hours and days are of, such as Europe/Berlin; the machine's own zone does not matter.
   scheduleZone: UTC
-  # With magento.indexCron: an index with more changes waiting than this, such as 200000, is built in full instead of being
-  # brought up to date change by change. 0: never.
+  catchUp: 0s
+  retries: []
+  after: []
+  nodes: []
+  expectEvery: 0s
+  ping: ""
   whenBehind: 0
 
-# Only these are accepted: ids of 1 to 64 letters, digits, ".", "_", "-". Here are those of Magento Open Source;
-# with magento.discover none need be listed.
+# The jobs. These are the indexers of Magento Open Source; with magento.discover you can remove them.
 indexers:
-  # Indexers that share a group never run at the same time: reindexing one of these runs others of them too.
+  # Jobs in one group never overlap. Reindexing one of these also runs others in the group.
   catalog_category_product: { group: catalog }
   catalog_product_attribute: {}
   catalog_product_category: { group: catalog }
@@ -187,23 +198,30 @@ indexers:
   customer_grid: {}
   design_config_grid: {}
   inventory: { group: catalog }
-  # Only where the flat catalog is switched on:
+  # Only if the flat catalog is enabled:
   #catalog_category_flat: {}
   #catalog_product_flat: {}
 
-  # What an indexer may have of its own: all of defaults, the terms of lock, and variables for its command.
-  # From the environment: COORDINATOR_INDEXERS_MY_INDEXER_TTL; "." and "-" in an id become "_".
+  # A job that sets every key:
   #my_indexer:
   #  command: [bin/magento, "indexer:reindex", "{indexer}"]
   #  directory: /var/www/html
-  #  timeout: 12h
+  #  env: { MAGE_INDEXER_THREADS_COUNT: "4" }
+  #  timeout: 2h
+  #  waitForChildren: 5s
+  #  whenBusy: queue
+  #  onInterrupt: repeat
+  #  schedule: "30 4 * * *"
+  #  scheduleZone: Europe/Berlin
+  #  catchUp: 2h
+  #  retries: [30s, 5m]
+  #  after: [catalog_product_price]
+  #  nodes: [web*]
+  #  expectEvery: 24h
+  #  ping: https://monitor.example.com/ping/my-indexer
+  #  whenBehind: 200000
+  #  group: [catalog]
   #  ttl: 60s
   #  heartbeat: 10s
   #  minInterval: 10s
   #  killGrace: 5s
-  #  whenBusy: skip
-  #  schedule: ""
-  #  scheduleZone: UTC
-  #  whenBehind: 0
-  #  group: [catalog]   # all: beside no other indexer; none: beside any, also those of the group all
-  #  env: { MAGE_INDEXER_THREADS_COUNT: "4" }

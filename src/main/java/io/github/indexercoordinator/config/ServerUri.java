@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +42,7 @@ public record ServerUri(String scheme, String user, Secret password, String host
             throw new IllegalArgumentException("the scheme is missing");
         }
         Matcher server = SERVER.matcher(parts.group("server"));
-        if (!server.matches()) {
+        if (!server.matches() || isMalformedIpv6(server.group("host"))) {
             throw new IllegalArgumentException(
                     parts.group("path").contains("@")
                             ? ESCAPE_HINT
@@ -64,6 +66,14 @@ public record ServerUri(String scheme, String user, Secret password, String host
     public String encoded() {
         String login = encode(user) + (password.present() ? ":" + encode(password.value()) : "");
         return scheme + "://" + (login.isEmpty() ? "" : login + "@") + host + (port < 0 ? "" : ":" + port) + path;
+    }
+
+    private static boolean isMalformedIpv6(String host) {
+        try {
+            return host.startsWith("[") && new URI("//" + host).getHost() == null;
+        } catch (URISyntaxException e) {
+            return true;
+        }
     }
 
     private static int parsePort(@Nullable String digits) {

@@ -25,11 +25,15 @@ public final class StateFolder {
     /** The same, with another place than {@code /var/lib}. */
     public static Path usual(Map<String, String> environment, Path home, Path system) {
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
-        if (!state.isEmpty()) {
+        if (state.startsWith("/")) {
             return Path.of(state, NAME);
         }
         Path ours = system.resolve(NAME);
         boolean writable = Files.isWritable(Files.exists(ours) ? ours : system);
-        return writable ? ours : home.resolve(".local/state").resolve(NAME);
+        // The JVM reports "?" for a user without a passwd entry. A relative path could put the token in a web root.
+        Path userHome = home.isAbsolute() ? home : Path.of(environment.getOrDefault("HOME", ""));
+        return (writable || !userHome.isAbsolute())
+                ? ours
+                : userHome.resolve(".local/state").resolve(NAME);
     }
 }

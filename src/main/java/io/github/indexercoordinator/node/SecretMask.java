@@ -6,12 +6,15 @@ import io.github.indexercoordinator.config.MysqlSettings;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.ServerUri;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Hides the configured secrets in what a command prints. */
@@ -19,11 +22,11 @@ public final class SecretMask implements UnaryOperator<String> {
     /** Variables whose values are hidden; others hold words that are no secrets. */
     private static final Pattern SECRET = Pattern.compile("(?i)pass|pw|secret|token|key|credential|auth");
 
-    private static final Pattern LOGIN = Pattern.compile("://[^:/]*:([^/]*)@");
-
     // Hiding a shorter one would shred ordinary words.
     private static final int SHORTEST = 4;
+    private static final int LONGEST_IN_ADDRESS = 256;
 
+    private final Map<String, Pattern> encodings = new ConcurrentHashMap<>();
     private volatile List<Secret> secrets;
 
     private SecretMask(List<Secret> secrets) {
@@ -77,12 +80,22 @@ public final class SecretMask implements UnaryOperator<String> {
                 : Secret.NONE;
     }
 
-    /** The password in {@code redis://user:password@host}, both encoded and decoded. */
     private static Stream<String> passwordIn(String address) {
-        Matcher login = LOGIN.matcher(address);
-        return login.find()
-                ? Stream.of(login.group(1), ServerUri.parse(address).password().value())
+        return address.contains("@")
+                ? Stream.of(ServerUri.parse(address).password().value())
                 : Stream.empty();
+    }
+
+    /** Matches a secret with any of its punctuation percent-encoded, as it appears in an address. */
+    private static Pattern percentEncoded(String secret) {
+        HexFormat escapes = HexFormat.of().withPrefix("%");
+        return Pattern.compile(secret.codePoints()
+                .mapToObj(Character::toString)
+                .map(character -> character.matches("[A-Za-z0-9]")
+                        ? character
+                        : "(?:(?i:" + escapes.formatHex(character.getBytes(StandardCharsets.UTF_8)) + ")|"
+                                + Pattern.quote(character) + ")")
+                .collect(Collectors.joining()));
     }
 
     @Override
@@ -90,7 +103,14 @@ public final class SecretMask implements UnaryOperator<String> {
         String masked = line;
         for (Secret secret : secrets) {
             String now = secret.value();
-            masked = now.length() < SHORTEST ? masked : masked.replace(now, "***");
+            if (now.length() >= SHORTEST) {
+                masked = masked.contains("%") && now.length() <= LONGEST_IN_ADDRESS
+                        ? encodings
+                                .computeIfAbsent(now, SecretMask::percentEncoded)
+                                .matcher(masked)
+                                .replaceAll("***")
+                        : masked.replace(now, "***");
+            }
         }
         return masked;
     }

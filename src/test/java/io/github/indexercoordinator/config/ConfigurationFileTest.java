@@ -57,16 +57,16 @@ class ConfigurationFileTest {
     @Test
     void noneNamesThePlaces() {
         assertEquals(
-                "no configuration file; name one by -c FILE or $COORDINATOR_CONFIG, or write one of " + elsewhere,
+                "no configuration file; pass -c FILE, set $COORDINATOR_CONFIG, or create one of " + elsewhere,
                 fault(null));
     }
 
     @Test
     void whatCannotBeReadIsSaid() throws Exception {
         assertEquals(folder + "/gone.yaml: does not exist", fault("gone.yaml"));
-        assertEquals(folder + ": is a directory; name the file in it", fault(""));
+        assertEquals(folder + ": is a directory, not a file", fault(""));
         Files.write(folder.resolve("latin1.yaml"), new byte[] {'a', (byte) 0xe4});
-        assertEquals(folder + "/latin1.yaml: is not text in UTF-8", fault("latin1.yaml"));
+        assertEquals(folder + "/latin1.yaml:1: is not valid UTF-8; save the file as UTF-8", fault("latin1.yaml"));
         write("large.yaml", " ".repeat(Limits.CONFIGURATION_BYTES + 1));
         assertEquals(folder + "/large.yaml: is larger than 1 MiB; is it a configuration file?", fault("large.yaml"));
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.config.RedisSettings.Topology;
@@ -10,36 +11,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The table of keys in the documentation is that of the schema. */
 class DocumentedConfigurationTest {
-    private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| `([a-zA-Z.*]+)` \\| `([^`]*)` \\| `([A-Z_*]+)` \\| (yes )?\\|");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-zA-Z]+)` \\| `([^`]*)` \\|");
 
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```yaml\n(.*?)```");
 
     @Test
-    void everyKeyIsThereInOrderWithItsVariable() throws Exception {
-        List<String> documented = rows().stream()
-                .map(row -> row.group(1) + " " + row.group(3) + " " + (row.group(4) != null))
-                .toList();
-        List<String> known = Schema.keys().stream()
-                .map(key -> key.path() + " " + key.variable() + " " + key.shared())
-                .toList();
-        assertEquals(known, documented);
+    void everyJobKeyIsListedWithItsDefault() throws Exception {
+        assertThat(rows()).map(row -> row.group(1)).containsExactlyInAnyOrderElementsOf(Schema.namesIn("defaults"));
+        for (MatchResult row : rows()) {
+            assertIsDefault(Schema.key("defaults." + row.group(1)).orElseThrow(), row.group(2));
+        }
     }
 
     @Test
-    void defaultsAreTrue() throws Exception {
-        List<MatchResult> rows = rows();
-        for (int i = 0; i < rows.size(); i++) {
-            Key<?> key = Schema.keys().get(i);
-            if (!key.forIndexers()) {
-                // A table escapes what would end its column.
-                assertIsDefault(key, rows.get(i).group(2).replace("\\|", "|"));
-            }
+    void keysThatMayDifferBetweenNodesAreListed() throws Exception {
+        String page = Files.readString(Path.of("docs", "configuration.md"));
+        String listed = page.substring(page.indexOf("must match except"), page.indexOf("### Job keys"))
+                .replace("credentials", "`username` `password` `passwordFile`");
+        for (Key<?> key : Schema.keys()) {
+            boolean mayDiffer = Stream.concat(
+                            Stream.of(key.path()), Stream.of(key.path().split("\\.")))
+                    .anyMatch(name -> listed.contains("`" + name + "`"));
+            assertThat(mayDiffer).as(key.path()).isEqualTo(!key.shared());
         }
     }
 

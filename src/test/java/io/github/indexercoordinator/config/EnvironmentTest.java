@@ -91,7 +91,7 @@ class EnvironmentTest {
                 arguments(
                         "COORDINATOR_INDEXERS_A_B_TTL",
                         "60s",
-                        "COORDINATOR_INDEXERS_A_B_TTL: indexers.a.b.ttl: could as well be indexers.a-b.ttl; set them"
+                        "COORDINATOR_INDEXERS_A_B_TTL: indexers.a.b.ttl: this variable also matches indexers.a-b.ttl; set both keys"
                                 + " in the file"));
     }
 
@@ -117,7 +117,7 @@ class EnvironmentTest {
         assertEquals(8085, configuration.http().port());
         assertEquals(
                 List.of("environment variables that set no key: COORDINATOR_HTTP_PORT, COORDINATOR_PORT; Kubernetes"
-                        + " makes those with tcp:// from services: write enableServiceLinks: false into the pod"),
+                        + " generates the tcp:// values from services: set enableServiceLinks: false on the pod"),
                 configuration.warnings());
     }
 }

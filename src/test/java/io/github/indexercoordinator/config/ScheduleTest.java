@@ -79,9 +79,9 @@ final class ScheduleTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            "61 * * * *"  | must be a cron expression of five fields (minute, hour, day, month, weekday) such as "30 2 * * *", not "61 * * * *": value 61 not in range [0, 59]
-            "* * * *"     | must be a cron expression of five fields (minute, hour, day, month, weekday) such as "30 2 * * *", not "* * * *": cron expression contains 4 parts but we expect one of [5]
-            "0 0 31 2 *"  | names a day that no month has, so it never comes: "0 0 31 2 *"
+            "61 * * * *"  | the minute "61" is not a number from 0 to 59
+            "* * * *"     | must have five fields (minute, hour, day, month, weekday) such as "30 2 * * *", but has 4
+            "0 0 31 2 *"  | "0 0 31 2 *" never runs because that date does not exist
             [a]           | must be one value, not a list
             """)
     void whatNeverComesIsAFaultWithItsLine(String written, String fault) {

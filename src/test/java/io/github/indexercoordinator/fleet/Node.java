@@ -11,6 +11,7 @@ import io.github.indexercoordinator.guard.GuardLauncher;
 import io.github.indexercoordinator.guard.GuardTools;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
+import io.github.indexercoordinator.node.Reloader;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.time.SystemBootClock;
 import io.vertx.core.Future;
@@ -74,6 +75,10 @@ final class Node {
     /** Returns once it is deployed; it may not be ready yet. */
     void deploy() {
         deployment = answer(vertx.deployVerticle(verticle));
+    }
+
+    Reloader reloader() {
+        return new Reloader(verticle, Clock.systemUTC());
     }
 
     String name() {

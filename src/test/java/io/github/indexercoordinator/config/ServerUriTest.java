@@ -1,0 +1,76 @@
+package io.github.indexercoordinator.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.link.RedisAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Seeded property tests of the address parser. */
+class ServerUriTest {
+    private static final List<String> HOSTS = List.of("shop_redis_1", "db-1.example.com", "127.0.0.1", "[::1]");
+
+    private final Random random = new Random(1);
+
+    @Test
+    void anyLoginSurvivesEncoding() {
+        for (int i = 0; i < 2000; i++) {
+            ServerUri uri = new ServerUri(
+                    "redis",
+                    text("u@:/+"),
+                    new Secret(text("aZ9+/=@:#?% ü")),
+                    HOSTS.get(i % HOSTS.size()),
+                    random.nextInt(1, 65_536),
+                    "/3");
+            assertThat(ServerUri.parse(uri.encoded())).isEqualTo(uri);
+        }
+    }
+
+    @Test
+    void unescapedPasswordIsReadAsTypedOrRejectedWithoutBeingShown() {
+        for (int i = 0; i < 2000; i++) {
+            String password = text("aZ9+/=@:#?&$ ") + "hunter2";
+            String host = HOSTS.get(i % HOSTS.size());
+            try {
+                assertThat(ServerUri.parse(read("redis://u:" + password + "@" + host + "/0")))
+                        .isEqualTo(new ServerUri("redis", "u", new Secret(password), host, -1, "/0"));
+            } catch (UnfitException ambiguous) {
+                assertThat(password).containsPattern("@.*/");
+                assertThat(ambiguous.getMessage())
+                        .as(password)
+                        .contains("password")
+                        .doesNotContain("hunter2");
+            }
+        }
+    }
+
+    @Test
+    void mistypedAddressIsRejectedOrUsableByTheClient() {
+        for (int i = 0; i < 5000; i++) {
+            StringBuilder text = new StringBuilder("redis://u:hunter2@" + HOSTS.get(i % HOSTS.size()) + ":6379/0");
+            text.insert(random.nextInt(text.length()), text("a1:/@%[]._- ?"));
+            try {
+                assertThat(RedisAddress.of(read(text.toString()), Duration.ofSeconds(1), "test")
+                                .hostAndPort())
+                        .doesNotContain("hunter2");
+            } catch (UnfitException rejected) {
+                assertThat(rejected.getMessage()).doesNotContain("hunter2");
+            }
+        }
+    }
+
+    private static String read(String text) throws UnfitException {
+        return StoreUri.redis()
+                .read(new Given.Items(Place.variable("TEST"), List.of(text)))
+                .get(0);
+    }
+
+    private String text(String alphabet) {
+        return random.ints(random.nextInt(8), 0, alphabet.length())
+                .mapToObj(at -> alphabet.substring(at, at + 1))
+                .collect(Collectors.joining());
+    }
+}
