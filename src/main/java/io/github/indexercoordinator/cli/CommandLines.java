@@ -34,6 +34,7 @@ public final class CommandLines {
                 .addSubcommand(new PauseCommand(root))
                 .addSubcommand(new ResumeCommand(root))
                 .addSubcommand(new ReleaseCommand(root))
+                .addSubcommand(new ForgetCommand(root))
                 .addSubcommand(new DoctorCommand(root))
                 .addSubcommand(new ConfigCommand(root))
                 .addSubcommand(new NotifyCommand(root))

@@ -11,11 +11,13 @@ import io.github.indexercoordinator.doctor.NodeChecks;
 import io.github.indexercoordinator.doctor.RedisChecks;
 import io.github.indexercoordinator.doctor.RedisFacts;
 import io.github.indexercoordinator.doctor.StoreChecks;
+import io.github.indexercoordinator.fleet.FleetReader;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
+import io.github.indexercoordinator.node.FleetSide;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.node.Version;
 import io.vertx.core.Future;
@@ -48,10 +50,13 @@ final class DoctorReading {
     /** What was found, the silent stores first. Never fails. */
     Future<List<Finding>> read() {
         servers.locks().members().forEach(this::silence);
-        return redis().compose(done -> mysql()).compose(done -> magentosCron()).map(done -> {
-            findings.addAll(ClockChecks.of(clocks));
-            return findings;
-        });
+        return redis().compose(done -> mysql())
+                .compose(done -> fleet())
+                .compose(done -> magentosCron())
+                .map(done -> {
+                    findings.addAll(ClockChecks.of(clocks));
+                    return findings;
+                });
     }
 
     private void silence(Member member) {
@@ -94,7 +99,7 @@ final class DoctorReading {
                         .flatMap(watched -> StoreChecks.failover(
                                 watched, configuration.indexers().values()))
                         .ifPresent(findings::add))
-                .compose(patience -> nodes());
+                .mapEmpty();
     }
 
     /** With Redlock each server counts. */
@@ -145,18 +150,10 @@ final class DoctorReading {
                 .otherwise(false);
     }
 
-    private Future<@Nullable Void> nodes() {
-        return servers.database()
-                .compose(database -> servers.nodes()
-                        .map(nodes -> NodeChecks.of(nodes, configuration.hash(), Version.current(), database)))
-                .otherwise(refused -> List.of(Finding.warning(
-                        "nodes",
-                        "its user may not CLIENT LIST, so the nodes are not to be seen",
-                        "grant +client|list")))
-                .map(seen -> {
-                    findings.addAll(seen);
-                    return null;
-                });
+    private Future<?> fleet() {
+        return new FleetReader(configuration, FleetSide.sources(configuration, servers))
+                .read(configuration.indexers().values())
+                .onSuccess(fleet -> findings.addAll(NodeChecks.of(fleet, Version.current())));
     }
 
     private Future<@Nullable Void> magentosCron() {

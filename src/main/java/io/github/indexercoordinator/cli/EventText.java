@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.ErrorLine;
+import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.run.RunResult;
@@ -136,7 +138,10 @@ final class EventText {
     static String reason(JsonObject released) {
         String detail = of(released, "detail");
         // What a run has printed before it was cut short is no reason.
-        if (!detail.isEmpty() || !RunHabits.failed(released)) {
+        if (!detail.isEmpty()
+                || EventReader.read(released, CoordinatorEvent.Released.class)
+                        .filter(CoordinatorEvent.Released::failed)
+                        .isEmpty()) {
             return detail;
         }
         return signal(released).orElseGet(() -> ErrorLine.of(of(released, "outputTail")));

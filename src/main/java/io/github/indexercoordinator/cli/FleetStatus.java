@@ -1,55 +1,86 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.doctor.NodeSeen;
-import io.github.indexercoordinator.doctor.NodesSeen;
 import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.fleet.FleetSnapshot;
+import io.github.indexercoordinator.fleet.JobStatus;
+import io.github.indexercoordinator.fleet.LockJson;
+import io.github.indexercoordinator.fleet.Member;
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.http.StatusJson;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.ViewBacklog;
+import io.vertx.core.json.JsonObject;
 import java.time.Instant;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * How a fleet is at one moment.
+ * Everything that {@code status} prints.
  *
- * @param at by the clock of a lock store
- * @param skips by indexer, triggers of the last 24 hours that led to no run, each counted by every node that heard it; empty when Redis,
- *     which alone knows them, does not respond
- * @param refused why Redis takes no writes; empty: it does, or does not respond
- * @param nodes as Redis sees them; empty when they are not to be seen
- * @param database which one in MySQL is served here; empty: none, or it is not known
- * @param outputs what those asked for by name print now, or have printed if their last run failed
- * @param programs locks that programs hold under names of their own
- * @param backlogs what Magento's indexers on schedule have yet to do, of those of which it is known
- * @param partial why this is only what one node saw itself, and which; empty: it is what the lock stores say
+ * @param jobs the jobs that were asked for
+ * @param problems of those jobs, the nodes and the stores
+ * @param partial why the data is only one node's view; empty if it comes from the lock stores
  */
 record FleetStatus(
-        Instant at,
-        List<LockStatus> indexers,
-        Optional<Map<String, Long>> skips,
-        Optional<String> refused,
-        Optional<NodesSeen> nodes,
-        String database,
-        Map<String, OutputPart> outputs,
-        RunHabits habits,
-        List<LockStatus> programs,
-        Map<String, ViewBacklog> backlogs,
+        FleetSnapshot snapshot,
+        List<JobStatus> jobs,
+        List<Problem> problems,
+        Details details,
         Optional<String> partial) {
+    /**
+     * Data that no health rule needs.
+     *
+     * @param skips by job, the skipped triggers of the last 24 hours, counted on every node; empty without Redis
+     * @param outputs the output of the named jobs that are running or failing
+     * @param programs locks that programs hold under their own names
+     */
+    record Details(
+            Optional<Map<String, Long>> skips,
+            Map<String, OutputPart> outputs,
+            List<LockStatus> programs,
+            Map<String, ViewBacklog> backlogs) {
+        static Details of(Map<String, OutputPart> outputs) {
+            return new Details(Optional.empty(), outputs, List.of(), Map.of());
+        }
+    }
+
     FleetStatus {
-        indexers = List.copyOf(indexers);
+        Set<String> hidden = new HashSet<>(snapshot.configuration().indexers().keySet());
+        jobs.forEach(job -> hidden.remove(job.name()));
+        // A job may share its name with a store or a node.
+        snapshot.stores().forEach(store -> hidden.remove(store.name()));
+        snapshot.nodes()
+                .ifPresent(nodes -> Stream.concat(nodes.live().stream(), nodes.gone().stream())
+                        .map(Member::name)
+                        .forEach(hidden::remove));
+        problems = problems.stream()
+                .filter(problem -> !hidden.contains(problem.subject()))
+                .toList();
     }
 
-    /** Why the lock stores that do not respond do not, by name. */
-    Map<String, String> silent() {
-        Map<String, String> silent = new LinkedHashMap<>();
-        indexers.forEach(indexer -> silent.putAll(indexer.silent()));
-        return silent;
+    Instant at() {
+        return snapshot.at();
     }
 
-    /** Which nodes are there; empty when they are not to be seen. */
-    Optional<List<NodeSeen>> here() {
-        return nodes.filter(seen -> partial.isEmpty()).map(NodesSeen::here);
+    JsonObject toJson() {
+        return new StatusJson(snapshot)
+                .write(jobs, problems, this::extras)
+                .put("partial", partial.orElse(null))
+                .put("programs", LockJson.programs(details.programs()));
+    }
+
+    private JsonObject extras(String job) {
+        return Optional.ofNullable(details.backlogs().get(job))
+                .map(ViewBacklog::json)
+                .orElseGet(JsonObject::new)
+                .put(
+                        "skipped24h",
+                        details.skips()
+                                .map(known -> known.getOrDefault(job, 0L))
+                                .orElse(null));
     }
 }

@@ -1,8 +1,14 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.doctor.NodesSeen;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.fleet.FleetSnapshot;
+import io.github.indexercoordinator.fleet.HealthRules;
+import io.github.indexercoordinator.fleet.JobStatus;
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.StoreStatus;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
@@ -16,11 +22,12 @@ import io.vertx.core.json.JsonObject;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * How a fleet is as one node saw it, for when no lock store responds: which runs there were it reads from the events that the node
@@ -35,57 +42,86 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
      * Asks the node; fails with a {@link CommandFailure} when it does not answer.
      *
      * @param partial why it is asked, for people
-     * @param outputs whether to read as well what the last runs have printed
+     * @param stores as this command found them
      */
-    static Future<FleetStatus> read(NodeClient node, List<String> indexers, boolean outputs, String partial) {
+    static Future<FleetStatus> read(NodeClient node, StatusReading reading, List<StoreStatus> stores, String partial) {
         return node.get("/api/locks").compose(locks -> {
             Future<JsonObject> here = node.get("/api/indexers");
-            Future<List<JsonObject>> runs = events(node, false);
-            Future<List<JsonObject>> skips = events(node, true);
-            return Future.all(here, runs, skips)
-                    .compose(all -> outputs(node, outputs ? indexers : List.of(), runs.result()))
-                    .map(printed -> new SeenByNode(locks, here.result(), runs.result())
-                            .status(indexers, new RunHabits(runs.result(), skips.result()), printed, partial));
+            Future<List<JsonObject>> runs = node.get(
+                            "/api/history?since=24h&skips=false&limit=" + Limits.HISTORY_EVENTS)
+                    .map(answer -> objects(answer, "events"));
+            // A version 0.1 node does not have this route.
+            Future<Optional<JsonObject>> status =
+                    node.get("/api/status").map(Optional::of).otherwise(Optional.empty());
+            return Future.all(here, runs, status)
+                    .compose(all -> outputs(node, reading.outputs() ? reading.indexers() : List.of(), runs.result()))
+                    .map(printed -> {
+                        FleetSnapshot fleet =
+                                new SeenByNode(locks, here.result(), runs.result()).snapshot(reading, stores);
+                        return new FleetStatus(
+                                fleet,
+                                fleet.jobs(),
+                                problems(fleet, status.result()),
+                                FleetStatus.Details.of(printed),
+                                Optional.of(partial));
+                    });
         });
     }
 
-    private static Future<List<JsonObject>> events(NodeClient node, boolean skips) {
-        return node.get("/api/history?since=24h&skips=" + skips + "&limit=" + Limits.HISTORY_EVENTS)
-                .map(answer -> objects(answer, "events"));
+    /** The node's own list, plus the stores that only this command cannot reach. */
+    private static List<Problem> problems(FleetSnapshot fleet, Optional<JsonObject> status) {
+        List<Problem> derived = HealthRules.evaluate(fleet).problems();
+        if (status.isEmpty()) {
+            return derived;
+        }
+        Map<Problem.Key, Problem> all = new LinkedHashMap<>();
+        derived.stream()
+                .filter(problem ->
+                        fleet.stores().stream().map(StoreStatus::name).anyMatch(problem.subject()::equals))
+                .forEach(problem -> all.put(problem.key(), problem));
+        objects(status.get(), "problems").stream()
+                .flatMap(json -> Problem.fromJson(json).stream())
+                .forEach(problem -> all.put(problem.key(), problem));
+        return all.values().stream()
+                .sorted(Comparator.comparing(Problem::severity).reversed())
+                .toList();
+    }
+
+    private static boolean failed(JsonObject event) {
+        return EventReader.read(event, CoordinatorEvent.Released.class)
+                .filter(CoordinatorEvent.Released::failed)
+                .isPresent();
+    }
+
+    private static boolean isEnd(JsonObject event) {
+        return EventReader.read(event, CoordinatorEvent.Released.class).isPresent();
     }
 
     private static Future<Map<String, OutputPart>> outputs(
             NodeClient node, List<String> indexers, List<JsonObject> runs) {
         Map<String, OutputPart> printed = new HashMap<>();
         List<Future<JsonObject>> asked = indexers.stream()
-                .flatMap(indexer ->
-                        RunHabits.of(runs, "released", indexer).stream().limit(1))
-                .filter(RunHabits::failed)
+                .flatMap(indexer -> runs.stream()
+                        .filter(event -> indexer.equals(event.getValue("indexer")) && isEnd(event))
+                        .limit(1))
+                .filter(SeenByNode::failed)
                 .map(run -> node.get("/api/runs/" + EventText.of(run, "runId") + "/output?after=0")
                         .onSuccess(part -> printed.put(EventText.of(run, "indexer"), OutputPart.read(part))))
                 .toList();
         return Future.join(asked).transform(all -> Future.succeededFuture(printed));
     }
 
-    private FleetStatus status(
-            List<String> indexers, RunHabits habits, Map<String, OutputPart> outputs, String partial) {
-        Map<String, Instant> gone = new TreeMap<>();
-        objects(locks, "nodes").stream()
-                .filter(server -> server.getValue("goneSince") != null)
-                .forEach(server ->
-                        gone.put(EventText.of(server, "node"), Instant.ofEpochMilli(time(server, "goneSince"))));
-        return new FleetStatus(
+    private FleetSnapshot snapshot(StatusReading reading, List<StoreStatus> stores) {
+        return new FleetSnapshot(
                 Instant.ofEpochMilli(time(locks, "at")),
-                indexers.stream().map(this::lock).toList(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(new NodesSeen(List.of(), gone)),
+                reading.configuration(),
                 "",
-                outputs,
-                habits,
-                List.of(),
-                Map.of(),
-                Optional.of(partial));
+                stores,
+                reading.named().stream()
+                        .map(job -> JobStatus.of(job, lock(job.id())))
+                        .toList(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private LockStatus lock(String indexer) {
@@ -128,8 +164,11 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
         LastRun last = LastRun.NONE;
         for (int i = runs.size() - 1; i >= 0; i--) {
             JsonObject event = runs.get(i);
-            boolean ends = "released".equals(event.getValue("event"));
-            if (!indexer.equals(event.getValue("indexer")) || !(ends || "lock-won".equals(event.getValue("event")))) {
+            boolean ends = isEnd(event);
+            if (!indexer.equals(event.getValue("indexer"))
+                    || !(ends
+                            || EventReader.read(event, CoordinatorEvent.LockWon.class)
+                                    .isPresent())) {
                 continue;
             }
             if (!last.token().equals(event.getValue("owner"))) {
@@ -139,7 +178,7 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
             if (ends) {
                 last = last.ended(EventText.of(event, "outcome"), EventText.of(event, "detail"), time(event, "at"));
             }
-            if (ends && RunHabits.failed(event)) {
+            if (ends && failed(event)) {
                 last = last.because(EventText.reason(event));
             }
         }

@@ -1,42 +1,49 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.fleet.StoreStatus;
 import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code status}: how the fleet is. */
+/** {@code status}: the fleet's problems, jobs and nodes. */
 @Command(
         name = "status",
         description = {
-            "Shows each indexer: which server runs it, how the last run ended, and whether it is paused.",
-            "LEFT: when its lock ends unless it is renewed. SKIPPED: triggers of the last 24 hours that led to no run of their own.",
-            "Below: the next scheduled runs, and the nodes that are connected to Redis. All must have the same configuration.",
-            "With Redis and MySQL it also shows where the two differ, and which of them does not respond."
+            "Shows current problems, the state and last run of each job, and the nodes.",
+            "LEFT is the time until a lock expires unless it is renewed, or until a pause ends.",
+            "For named jobs that are running or failing, it also shows the last lines of output."
         })
 final class StatusCommand extends Subcommand implements Callable<Integer> {
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+    private static final Duration FOLLOW_INTERVAL = Duration.ofSeconds(2);
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
-    @Parameters(arity = "0..*", paramLabel = "INDEXER", description = "Which to show. Default: all.")
+    @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to show. Default: all.")
     private List<String> indexers = List.of();
 
-    @Option(names = "--json", description = "Print JSON for programs, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
-    @Option(names = "--follow", description = "Show it again every 2 s until you press Ctrl-C.")
+    @Option(names = "--follow", description = "Refresh every 2 s until you press Ctrl-C.")
     private boolean follow;
+
+    @Option(
+            names = "--check",
+            description = "Print only problems, and exit 0 (OK), 1 (warning), 2 (critical) or 3 (unknown).")
+    private boolean check;
 
     @Option(
             names = "--node",
             paramLabel = "URL",
-            description = "The node to ask when no lock store responds. Default: $$COORDINATOR_NODE, or this host's.")
+            description = "The node to query if all lock stores are down. Default: $$COORDINATOR_NODE, or this host's.")
     private @Nullable String node;
 
     StatusCommand(CoordinatorCommand root) {
@@ -45,57 +52,95 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (!check) {
+            return run();
+        }
+        if (follow) {
+            throw misused("--check cannot be combined with --follow");
+        }
+        try {
+            return run();
+        } catch (CommandFailure | ConfigurationException failure) {
+            CheckResult result = CheckResult.unknown(String.valueOf(failure.getMessage()));
+            result.lines().forEach(json ? this::note : this::say);
+            return result.state().exitCode;
+        }
+    }
+
+    private int run() throws Exception {
         Configuration configuration = root.configuration();
         StatusReading reading = new StatusReading(configuration, NamedIndexers.orEvery(indexers, configuration));
         NodeTarget target = target(node, configuration);
         if (!Servers.shared(configuration)) {
-            watch(configuration, () -> ask(target, configuration, reading, "the locks are in the node's own memory"));
-            return ExitCode.DONE.value();
+            return watch(() -> askNode(target, reading, List.of(), "the locks are in the node's own memory"));
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
-            watch(configuration, () -> {
-                try {
-                    return session.ask(reading::read);
-                } catch (CommandFailure silent) {
-                    return ask(target, configuration, reading, String.valueOf(silent.getMessage()));
-                }
-            });
+            return watch(() -> read(session, target, reading));
         }
-        return ExitCode.DONE.value();
     }
 
-    private FleetStatus ask(NodeTarget target, Configuration configuration, StatusReading reading, String why)
+    private FleetStatus read(StoreSession session, NodeTarget target, StatusReading reading) throws Exception {
+        FleetStatus fleet = session.whatever(reading::read);
+        if (!fleet.snapshot().isUnreadable()) {
+            return fleet;
+        }
+        List<StoreStatus> stores = fleet.snapshot().stores();
+        String why = "no lock store responds: "
+                + stores.stream().flatMap(store -> store.error().stream()).collect(Collectors.joining("; "));
+        try {
+            return askNode(target, reading, stores, why);
+        } catch (CommandFailure noNode) {
+            if (check) {
+                return fleet;
+            }
+            if (json) {
+                show(fleet);
+            }
+            throw noNode;
+        }
+    }
+
+    private static FleetStatus askNode(NodeTarget target, StatusReading reading, List<StoreStatus> stores, String why)
             throws Exception {
         try (CommandLoop loop = new CommandLoop()) {
             return loop.await(() -> SeenByNode.read(
-                            new NodeClient(loop.vertx(), target, configuration.fleet(), ""),
-                            reading.indexers(),
-                            reading.outputs(),
-                            why + "; this is what the node at " + target.url() + " saw itself")
-                    .recover(silent -> Future.failedFuture(CommandFailure.after(why, silent))));
+                            new NodeClient(
+                                    loop.vertx(),
+                                    target,
+                                    reading.configuration().fleet(),
+                                    ""),
+                            reading,
+                            stores,
+                            why + "; showing only what the node at " + target.url() + " knows")
+                    .recover(failure -> Future.failedFuture(CommandFailure.after(why, failure))));
         }
     }
 
-    /** Whoever follows sees an outage through. */
-    private void watch(Configuration configuration, Callable<FleetStatus> look) throws Exception {
-        show(look.call(), configuration);
+    /** With {@code --follow}, only the first read may end the command. */
+    private int watch(Callable<FleetStatus> source) throws Exception {
+        FleetStatus first = source.call();
+        show(first);
         while (follow) {
-            Thread.sleep(BETWEEN_LOOKS.toMillis());
+            Thread.sleep(FOLLOW_INTERVAL.toMillis());
             try {
-                show(look.call(), configuration);
-            } catch (CommandFailure silent) {
-                note(silent.getMessage());
+                show(source.call());
+            } catch (CommandFailure outage) {
+                note(outage.getMessage());
             }
         }
+        return check ? CheckResult.of(first).state().exitCode : ExitCode.DONE.value();
     }
 
-    private void show(FleetStatus fleet, Configuration configuration) {
-        List<String> lines = json
-                ? List.of(StatusJson.write(fleet, configuration).encode())
-                : new StatusText(configuration, coloured()).lines(fleet);
-        if (follow && !json) {
-            commandLine().getOut().print(coloured() ? CLEAR_SCREEN : System.lineSeparator());
+    private void show(FleetStatus fleet) {
+        if (json) {
+            print(List.of(fleet.toJson().encode()));
+        } else if (check) {
+            print(CheckResult.of(fleet).lines());
+        } else {
+            if (follow) {
+                commandLine().getOut().print(coloured() ? CLEAR_SCREEN : System.lineSeparator());
+            }
+            print(new StatusText(fleet.snapshot().configuration(), coloured()).lines(fleet));
         }
-        print(lines);
     }
 }

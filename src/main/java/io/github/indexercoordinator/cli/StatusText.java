@@ -5,14 +5,18 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.cli.TextTable.Cell;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.doctor.NodeSeen;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.fleet.FleetSnapshot;
+import io.github.indexercoordinator.fleet.JobStatus;
+import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStatus.State;
 import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.ViewBacklog;
 import io.github.indexercoordinator.node.Servers;
@@ -24,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Help.Ansi.Style;
 
@@ -44,7 +47,9 @@ public record StatusText(Configuration configuration, boolean coloured) {
         try {
             return new StatusReading(configuration, NamedIndexers.orEvery(named, configuration))
                     .read(servers)
-                    .map(new StatusText(configuration, coloured)::lines);
+                    .compose(fleet -> fleet.snapshot().isUnreadable()
+                            ? Future.failedFuture("no lock store responds")
+                            : Future.succeededFuture(new StatusText(configuration, coloured).lines(fleet)));
         } catch (CommandFailure unknown) {
             return Future.failedFuture(unknown);
         }
@@ -53,39 +58,32 @@ public record StatusText(Configuration configuration, boolean coloured) {
     List<String> lines(FleetStatus fleet) {
         List<String> lines = new ArrayList<>();
         fleet.partial().ifPresent(why -> lines.addAll(List.of(new Cell(why, Style.fg_red).styled(coloured), "")));
-        lines.addAll(new TroublesText(configuration, fleet, coloured).lines());
+        lines.addAll(new ProblemsText(fleet, coloured).lines());
         lines.addAll(indexers(fleet).lines());
         lines.addAll(plans(fleet));
         lines.addAll(programs(fleet));
         lines.addAll(StoresText.lines(fleet));
-        lines.add("");
-        lines.addAll(fleet.here().map(nodes -> nodes(nodes, fleet.database())).orElseGet(() -> List.of(unseen(fleet))));
+        lines.addAll(nodes(fleet.snapshot()));
         return lines;
-    }
-
-    private static String unseen(FleetStatus fleet) {
-        return fleet.skips().isPresent()
-                ? "The nodes are not to be seen: this user of Redis may not CLIENT LIST."
-                : "The nodes are not to be seen without Redis.";
     }
 
     private TextTable indexers(FleetStatus fleet) {
         TextTable table = new TextTable(coloured);
         table.head("INDEXER", "STATE", "HOLDER", "LEFT", "LAST RUN");
-        fleet.indexers()
-                .forEach(status -> table.row(
-                        Cell.plain(status.name()),
-                        state(status.state()),
-                        Cell.plain(who(status)),
-                        Cell.plain(left(status)),
-                        Cell.plain(story(status, fleet) + life(status, fleet))));
+        fleet.jobs()
+                .forEach(job -> table.row(
+                        Cell.plain(job.name()),
+                        state(job, fleet),
+                        Cell.plain(who(job.lock())),
+                        Cell.plain(left(job.lock())),
+                        Cell.plain(story(job, fleet) + life(job, fleet))));
         return table;
     }
 
     /** A line for each indexer of which there is something to say, after an empty one. */
     private List<String> plans(FleetStatus fleet) {
         List<String> lines = new ArrayList<>();
-        fleet.indexers().stream()
+        fleet.jobs().stream()
                 .flatMap(status -> plan(status.name(), fleet).stream())
                 .forEach(lines::add);
         if (!lines.isEmpty()) {
@@ -107,7 +105,7 @@ public record StatusText(Configuration configuration, boolean coloured) {
         if (!others.isEmpty()) {
             parts.add("reindexes " + String.join(", ", others) + " too");
         }
-        Optional.ofNullable(fleet.backlogs().get(indexer))
+        Optional.ofNullable(fleet.details().backlogs().get(indexer))
                 .map(ViewBacklog::text)
                 .ifPresent(parts::add);
         return parts.isEmpty() ? Optional.empty() : Optional.of(indexer + ": " + String.join("; ", parts));
@@ -115,12 +113,13 @@ public record StatusText(Configuration configuration, boolean coloured) {
 
     /** Who has locks of names that are no indexers'; nothing where nobody has. */
     private List<String> programs(FleetStatus fleet) {
-        if (fleet.programs().isEmpty()) {
+        if (fleet.details().programs().isEmpty()) {
             return List.of();
         }
         TextTable table = new TextTable(coloured);
         table.head("LOCK", "HOLDER", "FOR");
-        fleet.programs()
+        fleet.details()
+                .programs()
                 .forEach(lock -> table.row(
                         Cell.plain(lock.name()),
                         Cell.plain(lock.holder().map(StatusText::program).orElse("-")),
@@ -139,7 +138,17 @@ public record StatusText(Configuration configuration, boolean coloured) {
         return (program.isEmpty() ? "" : program + " on ") + HolderText.who(holder);
     }
 
-    private static Cell state(State state) {
+    private static Cell state(JobStatus job, FleetStatus fleet) {
+        if (job.lock().revokedBy().isPresent()) {
+            return new Cell("stopping", Style.fg_yellow);
+        }
+        State state = job.lock().state();
+        if (state == State.IDLE
+                && fleet.problems().stream()
+                        .map(Problem::key)
+                        .anyMatch(new Problem.Key("overdue", job.name())::equals)) {
+            return new Cell("overdue", Style.fg_red);
+        }
         Style style =
                 switch (state) {
                     case RUNNING -> Style.fg_green;
@@ -152,40 +161,37 @@ public record StatusText(Configuration configuration, boolean coloured) {
 
     private static String who(LockStatus lock) {
         return lock.revokedBy()
-                .map(by -> "by " + by)
+                .map(by -> lock.ledger().last().info().node())
                 .or(() -> lock.holder().map(held -> held.node().orElse("'" + held.owner() + "'")))
                 .orElse("-");
     }
 
     private static String left(LockStatus lock) {
         return lock.holder()
-                .map(holder -> holder.left().map(TimeText::atMost).orElse("no end"))
+                .map(holder -> holder.left().map(TimeText::atMost).orElse("no expiry"))
                 .or(() -> lock.pausedFor().map(TimeText::atMost))
                 .orElse("-");
     }
 
-    private String story(LockStatus status, FleetStatus fleet) {
-        String waiting = status.waiting()
-                .map(run -> waiting(run, fleet.at()) + behind(status, fleet))
+    private static String story(JobStatus job, FleetStatus fleet) {
+        LockStatus lock = job.lock();
+        String waiting = lock.waiting()
+                .map(run -> waiting(run, fleet.at())
+                        + fleet.snapshot()
+                                .blockerOf(job)
+                                .map(other -> ", behind " + other.name())
+                                .orElse(""))
                 .orElse("");
-        return run(status, fleet.at()) + waiting + pause(status);
+        String retry =
+                lock.holder().isEmpty() && Retry.outstanding(lock.ledger()).isPresent() ? "; a retry is pending" : "";
+        return run(lock, fleet.at()) + retry + waiting + pause(lock);
     }
 
-    private String life(LockStatus status, FleetStatus fleet) {
-        return status.holder()
-                .filter(holder -> fleet.partial().isEmpty())
-                .flatMap(holder -> SignOfLife.of(holder, settings(status.name())))
-                .map(sign -> "; " + sign.text() + (sign.alive() ? "" : gone(status, fleet)))
+    private static String life(JobStatus job, FleetStatus fleet) {
+        return job.signOfLife()
+                .filter(sign -> fleet.partial().isEmpty())
+                .map(sign -> "; " + sign.text())
                 .orElse("");
-    }
-
-    /** A command that holds a lock is no node, so only of a run that is silent it says something that nothing is connected. */
-    private static String gone(LockStatus status, FleetStatus fleet) {
-        Optional<String> holder = status.holder().flatMap(Holder::node);
-        boolean connected = fleet.here()
-                .filter(nodes -> nodes.stream().map(NodeSeen::node).noneMatch(node -> node.equals(holder.orElse(""))))
-                .isEmpty();
-        return connected ? "" : ", " + holder.orElse("") + " is not connected";
     }
 
     private IndexerSettings settings(String indexer) {
@@ -194,18 +200,7 @@ public record StatusText(Configuration configuration, boolean coloured) {
 
     private static String waiting(Ledger.Request run, Instant now) {
         String since = run.at() == 0 ? "" : " for " + ago(run.at(), now);
-        return "; " + (run.trigger().isEmpty() ? "one more" : run.trigger()) + " waits" + since;
-    }
-
-    /** Whose run is waited for; nothing where the row itself shows it, or it is none of those asked for. */
-    private String behind(LockStatus waiting, FleetStatus fleet) {
-        Set<String> groups = Set.copyOf(settings(waiting.name()).groups());
-        return fleet.indexers().stream()
-                .filter(other -> waiting.holder().isEmpty() && other.holder().isPresent())
-                .filter(other -> settings(other.name()).groups().stream().anyMatch(groups::contains))
-                .findFirst()
-                .map(other -> ", behind " + other.name())
-                .orElse("");
+        return "; " + (run.trigger().isEmpty() ? "one more run" : run.trigger()) + " queued" + since;
     }
 
     private static String run(LockStatus lock, Instant now) {
@@ -214,7 +209,10 @@ public record StatusText(Configuration configuration, boolean coloured) {
         if (last.fence() == 0) {
             return "none known";
         }
-        String exec = RunInfo.byExec(run.source()) ? run.source() + " " : "";
+        if (run.kind() == RunKind.HOLD) {
+            return "locked by " + run.program() + " on " + run.node() + " " + ago(run.startedAt(), now) + " ago";
+        }
+        String exec = run.kind() == RunKind.EXEC ? "exec " : "";
         if (!run.outcome().isEmpty()) {
             boolean told = run.detail().isEmpty() || run.failures().times() > 0; // above the table
             String why = told ? "" : " (" + run.detail() + ")";
@@ -222,13 +220,11 @@ public record StatusText(Configuration configuration, boolean coloured) {
             return exec + run.outcome() + why + where + " " + ago(run.endedAt(), now) + " ago after "
                     + TimeText.of(Duration.ofMillis(Math.max(0, run.endedAt() - run.startedAt())));
         }
-        String begun = exec + "begun " + ago(run.startedAt(), now) + " ago";
+        String begun = exec + "started " + ago(run.startedAt(), now) + " ago";
         return lock.holder().flatMap(Holder::node).isPresent()
                 ? begun
                 : begun + " on " + run.node()
-                        + (lock.holders().isEmpty()
-                                ? ", nobody can say whether it still runs"
-                                : ", its end was never written");
+                        + (lock.holders().isEmpty() ? ", current state unknown" : ", no result was recorded");
     }
 
     private static String ago(long millis, Instant now) {
@@ -243,25 +239,35 @@ public record StatusText(Configuration configuration, boolean coloured) {
                 .orElse("");
     }
 
-    private List<String> nodes(List<NodeSeen> nodes, String database) {
-        if (nodes.isEmpty()) {
-            return List.of("No node is connected.");
+    private List<String> nodes(FleetSnapshot fleet) {
+        if (fleet.nodes().isEmpty()) {
+            return Servers.shared(configuration) ? List.of("", "The list of nodes is unavailable.") : List.of();
+        }
+        if (fleet.liveNodes().isEmpty()) {
+            return List.of();
         }
         TextTable table = new TextTable(coloured);
         table.head("NODE", "VERSION", "CONFIGURATION");
-        nodes.forEach(node ->
-                table.row(Cell.plain(node.node()), Cell.plain(node.version()), configuration(node.configuration())));
-        List<String> lines = new ArrayList<>(table.lines());
-        nodes.stream()
-                .flatMap(node -> node.stranger(database).stream())
-                .forEach(stranger -> lines.addAll(List.of("", stranger + ";", NodeSeen.SEPARATE_SHOPS)));
+        fleet.liveNodes()
+                .forEach(node -> table.row(
+                        Cell.plain(node.name()), Cell.plain(node.version()), configuration(node.configuration())));
+        List<String> lines = new ArrayList<>(List.of(""));
+        lines.addAll(table.lines());
+        fleet.nodes()
+                .get()
+                .uncertain()
+                .forEach(node ->
+                        lines.add(Terminal.text(node.name() + " has not sent a heartbeat since the store outage.")));
         return lines;
     }
 
     private Cell configuration(String hash) {
-        return hash.equals(configuration.hash())
+        if (hash.isEmpty()) {
+            return Cell.plain("unknown");
+        }
+        return hash.equals(configuration.hash()) || !configuration.settings().isHashComparable()
                 ? Cell.plain(hash)
-                : new Cell(hash + ", which differs from " + configuration.hash() + " here", Style.fg_red);
+                : new Cell(hash + ", which differs from " + configuration.hash() + " here", Style.fg_yellow);
     }
 
     /** Words for a person in what the lock stores differ: nothing where they agree, or there is only one. */
@@ -271,8 +277,7 @@ public record StatusText(Configuration configuration, boolean coloured) {
         /** Set off from what stands before; empty when there is nothing to say. */
         static List<String> lines(FleetStatus fleet) {
             List<String> lines = new ArrayList<>();
-            fleet.silent().forEach((store, why) -> lines.add(store + " does not respond: " + why));
-            fleet.indexers().forEach(status -> difference(status).ifPresent(lines::add));
+            fleet.jobs().forEach(job -> difference(job.lock()).ifPresent(lines::add));
             if (!lines.isEmpty()) {
                 lines.replaceAll(Terminal::text);
                 lines.add(0, "");

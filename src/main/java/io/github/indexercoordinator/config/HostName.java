@@ -6,14 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** This machine's name, as a node's default name. */
-final class HostName {
+public final class HostName {
     private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
     private static final int LONGEST = 63;
 
     private HostName() {}
 
     /** The kernel's name where it can be read, for that asks no name server and so cannot hang. */
-    static String current() {
+    public static String current() {
         try {
             return Files.isReadable(KERNEL)
                     ? Files.readString(KERNEL).strip()

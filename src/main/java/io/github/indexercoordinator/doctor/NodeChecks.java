@@ -1,75 +1,53 @@
 package io.github.indexercoordinator.doctor;
 
-import java.time.Instant;
+import io.github.indexercoordinator.fleet.FleetSnapshot;
+import io.github.indexercoordinator.fleet.HealthRules;
+import io.github.indexercoordinator.fleet.Member;
+import io.github.indexercoordinator.fleet.Problem;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
-/** Whether the nodes of a fleet fit together. */
+/** Presents the fleet's problems and nodes as findings. */
 public final class NodeChecks {
     private static final String NODES = "nodes";
 
     private NodeChecks() {}
 
-    /**
-     * Compares them.
-     *
-     * @param configuration the hash of the configuration here
-     * @param version of the program here
-     * @param database that is served here; empty: none, or it is not known
-     */
-    public static List<Finding> of(NodesSeen nodes, String configuration, String version, String database) {
+    /** Lists the live nodes, compared with the given version of this program, and then the problems. */
+    public static List<Finding> of(FleetSnapshot fleet, String version) {
         List<Finding> findings = new ArrayList<>();
-        nodes.gone()
-                .forEach((node, seen) -> findings.add(Finding.problem(
-                        NODES,
-                        node + " is gone for " + NodesSeen.since(seen, Instant.now()),
-                        "look at that server; its runs are begun by others, and it takes part again when it is back")));
-        findings.addAll(connected(nodes.here(), configuration, version, database));
+        fleet.liveNodes().forEach(node -> findings.add(version(node, version)));
+        if (fleet.nodes().isEmpty() && !fleet.isUnreadable()) {
+            findings.add(Finding.warning(
+                    NODES, "the list of nodes could not be read", "check the store user's permissions"));
+        }
+        HealthRules.evaluate(fleet).problems().forEach(problem -> findings.add(finding(problem, fleet)));
         return findings;
     }
 
-    private static List<Finding> connected(
-            List<NodeSeen> nodes, String configuration, String version, String database) {
-        if (nodes.isEmpty()) {
-            return List.of(Finding.warning(
-                    NODES,
-                    "no node is connected to this Redis",
-                    "start one (indexer-coordinator run), with the same redis.uris and namespace"));
-        }
-        List<Finding> findings = new ArrayList<>();
-        nodes.forEach(node -> findings.add(node.stranger(database)
-                .map(wrong -> Finding.problem(NODES, wrong, NodeSeen.SEPARATE_SHOPS))
-                .orElseGet(() -> of(node, configuration, version))));
-        findings.addAll(namesakes(nodes));
-        return findings;
-    }
-
-    private static Finding of(NodeSeen node, String configuration, String version) {
-        String what = node.node() + " (" + node.host() + ", version " + node.version() + ")";
-        if (!node.configuration().equals(configuration)) {
-            return Finding.problem(
-                    NODES,
-                    what + " has configuration " + node.configuration() + ", this one is " + configuration,
-                    "give every node the same stores, names, terms and indexers: nodes that differ do not exclude each other");
-        }
+    private static Finding version(Member node, String version) {
+        String what = node.name() + " (" + node.host() + ", version " + node.version() + ")";
         return Versions.neighbours(node.version(), version)
-                ? Finding.ok(NODES, what + " has this configuration")
+                ? Finding.ok(NODES, what + " is running")
                 : Finding.warning(
                         NODES,
-                        what + " is not of a neighbouring minor version of " + version,
-                        "update one of them: only neighbours are tested side by side");
+                        what + " is more than one minor version away from " + version,
+                        "upgrade the older one: only adjacent minor versions are tested together");
     }
 
-    /** Several nodes of one name take each other's runs for their own. */
-    public static List<Finding> namesakes(List<NodeSeen> nodes) {
-        return nodes.stream().collect(Collectors.groupingBy(NodeSeen::node)).entrySet().stream()
-                .filter(same -> same.getValue().size() > 1)
-                .map(same -> Finding.problem(
-                        NODES,
-                        same.getValue().size() + " nodes are called " + same.getKey() + ": "
-                                + same.getValue().stream().map(NodeSeen::host).collect(Collectors.joining(", ")),
-                        "give each its own name (node, or COORDINATOR_NODE)"))
-                .toList();
+    /** The exit code describes the installation, so a failing job or a node that has yet to start only warns. */
+    private static Finding finding(Problem problem, FleetSnapshot fleet) {
+        String what = problem.summary() + " [" + problem.kind() + "]";
+        if (fleet.configuration().indexers().containsKey(problem.subject())) {
+            return Finding.warning("jobs", what, problem.remedy());
+        }
+        if (fleet.stores().stream().anyMatch(store -> store.name().equals(problem.subject()))) {
+            // The store checks grade the cause and give the advice.
+            return Finding.warning("stores", what, "");
+        }
+        return problem.severity() == Problem.Severity.CRITICAL
+                        && !problem.kind().equals("no-nodes")
+                ? Finding.problem(NODES, what, problem.remedy())
+                : Finding.warning(NODES, what, problem.remedy());
     }
 }

@@ -35,8 +35,13 @@ public record RunLengths(Optional<Duration> usual, Optional<Duration> tooLong) {
                 .filter(end -> end.run().kind() == measured)
                 .map(Released::duration)
                 .filter(length -> length.compareTo(LONGEST) < 0)
-                .sorted()
                 .toList();
+        return ofDurations(lengths, timeout);
+    }
+
+    /** The same from the durations of successful runs. */
+    public static RunLengths ofDurations(List<Duration> durations, Duration timeout) {
+        List<Duration> lengths = durations.stream().sorted().toList();
         Optional<Duration> usual = lengths.isEmpty() ? Optional.empty() : Optional.of(lengths.get(lengths.size() / 2));
         Optional<Duration> allowed = Optional.of(timeout.dividedBy(2)).filter(half -> !half.isZero());
         return new RunLengths(

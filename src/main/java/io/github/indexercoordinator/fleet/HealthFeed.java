@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -14,5 +15,6 @@ public interface HealthFeed {
      * @param listener runs on the monitor's thread and must not block
      * @return cancels the subscription
      */
+    @CanIgnoreReturnValue
     Runnable subscribe(Consumer<HealthReport> listener);
 }

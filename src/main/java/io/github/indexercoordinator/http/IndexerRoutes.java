@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import io.github.indexercoordinator.fleet.LockJson;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.github.indexercoordinator.trigger.KnownIndexers;

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.RecentEvents.Told;
 import io.github.indexercoordinator.event.RunLengths;
+import io.github.indexercoordinator.fleet.LockJson;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStores;

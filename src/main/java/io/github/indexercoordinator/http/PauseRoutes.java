@@ -3,6 +3,7 @@ package io.github.indexercoordinator.http;
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.UnfitException;
+import io.github.indexercoordinator.fleet.LockJson;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.trigger.KnownIndexers;

@@ -125,12 +125,12 @@ public record Ledger(
     /** A run begins. */
     Ledger begun(LastRun run) {
         long owed = Math.max(wanted, run.fence());
-        return new Ledger(run, owed, settled, Request.NONE, pause, ids, fields);
+        return new Ledger(run, owed, settled, Request.NONE, pause, ids, RunStats.archiveLastRun(this).fields);
     }
 
     /** A run begins that wants nothing and settles nothing: that of {@code exec}. */
     Ledger held(LastRun run) {
-        return new Ledger(run, wanted, settled, next, pause, ids, fields);
+        return new Ledger(run, wanted, settled, next, pause, ids, RunStats.archiveLastRun(this).fields);
     }
 
     /**

@@ -110,7 +110,7 @@ public record LockOperations(LockStores stores) {
     public Future<Changed> resume(String indexer) {
         return change(
                 indexer,
-                status -> status.ledger().paused(status.ledger().pause().ended()));
+                status -> status.ledger().paused(status.ledger().pause().ended(status.clock())));
     }
 
     /** Sets a ledger field that belongs to no run. The newest write wins. */

@@ -56,6 +56,12 @@ public record LockStatus(
         return faults;
     }
 
+    /** This status with one store's copy of the ledger instead of the joined one. */
+    public LockStatus seenBy(String store) {
+        Ledger own = Optional.ofNullable(copies.get(store)).map(Copy::ledger).orElse(ledger);
+        return new LockStatus(name, own, clock, holders, copies, silent);
+    }
+
     /** Who has the lock, in the first store that shows anybody. */
     public Optional<Holder> holder() {
         return holders.values().stream().flatMap(Optional::stream).findFirst();
@@ -113,7 +119,10 @@ public record LockStatus(
         if (ledger.owed()) {
             return State.WAITING;
         }
-        return ledger.last().info().failures().times() > 0 ? State.FAILING : State.IDLE;
+        if (Retry.finalFailures(ledger) > 0) {
+            return State.FAILING;
+        }
+        return Retry.outstanding(ledger).isPresent() ? State.WAITING : State.IDLE;
     }
 
     /** Whether the run that a trigger id has asked for has completed. */

@@ -63,8 +63,8 @@ public record Pause(int number, long until, String by, String reason, long since
         return new Pause(number + 1, until, order.by(), order.reason(), clock / 1000);
     }
 
-    /** No pause in place of this one. */
-    Pause ended() {
-        return new Pause(number + 1, 0, "", "", 0);
+    /** Ends this pause. The time of the resume, in µs, is kept because runs are expected again from then on. */
+    Pause ended(long clock) {
+        return new Pause(number + 1, 0, "", "", until == 0 ? since : Math.min(until, clock) / 1000);
     }
 }

@@ -124,13 +124,6 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
         return () -> asked.stop(Objects.requireNonNull(heartbeats.get(store)));
     }
 
-    /** Shows how many nodes are gone. */
-    public void showGone(Supplier<Number> nodes) {
-        Gauge.builder("indexer.nodes.gone", nodes)
-                .description("Nodes that were there within 24 hours and have not taken their leave")
-                .register(registry);
-    }
-
     @Override
     public Consumer<JsonObject> came(Trigger trigger) {
         Timer.Sample begun = Timer.start(registry);

@@ -25,6 +25,7 @@ import io.github.indexercoordinator.event.redis.LiveOutputs;
 import io.github.indexercoordinator.event.redis.RedisEvents;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
+import io.github.indexercoordinator.fleet.FleetMonitor;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.http.ContentionRoutes;
 import io.github.indexercoordinator.http.DashboardRoutes;
@@ -41,6 +42,7 @@ import io.github.indexercoordinator.http.PauseRoutes;
 import io.github.indexercoordinator.http.Readiness;
 import io.github.indexercoordinator.http.RunRoutes;
 import io.github.indexercoordinator.http.SettingsJson;
+import io.github.indexercoordinator.http.StatusRoutes;
 import io.github.indexercoordinator.http.TriggerRoutes;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.link.RedisServer;
@@ -54,7 +56,6 @@ import io.github.indexercoordinator.run.JobPeers;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunResources;
-import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.EventBusTriggerVerticle;
 import io.github.indexercoordinator.trigger.KnownIndexers;
 import io.github.indexercoordinator.trigger.ScheduleVerticle;
@@ -97,7 +98,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     private final RecentEvents recent;
     private final StoreHealth health;
     private final Servers servers;
-    private final Presence presence;
+
     /** A thread of its own, with all that programs may ask for: nothing else waits for them, and they wait for no other thread. */
     private final Optional<Vertx> doorVertx;
 
@@ -113,7 +114,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     private final List<RedisTriggerVerticle> redisTriggers;
     private final MagentoSide magento;
     private final FollowUpVerticle followUps;
-    private final FleetWatch fleet;
+    private final FleetSide fleet;
     private final RunOutputs outputs;
     private final List<LiveOutputs> liveOutputs;
     private volatile boolean draining;
@@ -128,7 +129,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         recent = new RecentEvents(json, host.wallClock());
         health = new StoreHealth(host.wallClock(), this);
         servers = Servers.ofNode(vertx, configuration, host.clock(), health);
-        presence = new Presence(configuration, servers);
+
         // A node alone has its locks in its memory.
         doorVertx = configuration.door().map(settings -> NodeVertx.ofDoor());
         doorServers = doorVertx.isPresent() && Servers.shared(configuration)
@@ -137,8 +138,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         metrics = new NodeMetrics(host.metrics(), heartbeats(), host.wallClock(), System::nanoTime);
         traces = new RunTraces(host.wallClock());
         magento = new MagentoSide(vertx, configuration, servers);
-        fleet = new FleetWatch(servers, presence, new VertxTimers(vertx));
-        metrics.showGone(fleet::gone);
+        fleet = new FleetSide(vertx, live, servers, host, metrics);
         servers.locks().members().forEach(store -> metrics.showStore(store.name(), () -> !health.silent(store.name())));
         magento.backlogs().forEach(metrics::showBacklog);
         liveOutputs = servers.everyRedis().stream()
@@ -175,6 +175,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         all.add((event, announced) -> followUps.onEvent(event));
         all.add(metrics);
         all.add(traces);
+        all.add(fleet.monitor());
         servers.everyRedis().forEach(link -> {
             all.add(redisPublisher(link));
             all.add(new RedisOutputs(link::send, Servers.eventNames(configuration)).keeper(outputs::of, json));
@@ -219,6 +220,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     private void heard(JsonObject event) {
         liveOutputs.forEach(output -> output.heard(event, outputs::after));
         recent.heard(event);
+        EventReader.read(event).map(PublishedEvent::event).ifPresent(fleet.monitor()::observe);
         EventReader.read(event).map(PublishedEvent::event).ifPresent(read -> wake(read, event));
         metrics.successes().heard(event);
         if (event.getValue("locks") instanceof JsonArray locks) {
@@ -240,7 +242,6 @@ final class Node implements Readiness, StoreHealth.Listener {
         events.publish(new StoreUp(host.wallClock().instant(), store), false);
         readSuccesses();
         IndexerVerticle.missedEvents(vertx.eventBus());
-        presence.announce().onFailure(cause -> LOG.debug("the next look will tell it", cause));
     }
 
     @Override
@@ -250,7 +251,6 @@ final class Node implements Readiness, StoreHealth.Listener {
 
     void start() {
         magento.start();
-        fleet.start();
         live.onChange(next -> {
             metrics.setJobs(heartbeats());
             readSuccesses();
@@ -284,6 +284,10 @@ final class Node implements Readiness, StoreHealth.Listener {
                 servers.sessions(host.clock()),
                 magento.plans(servers.operations(), host.wallClock()),
                 JobPeers.of(live, JobPeers.none().liveNodes()));
+    }
+
+    FleetMonitor monitor() {
+        return fleet.monitor();
     }
 
     List<Deployable> triggerSources() {
@@ -346,10 +350,11 @@ final class Node implements Readiness, StoreHealth.Listener {
                                 recent,
                                 servers.locks(),
                                 health,
-                                fleet::told,
+                                fleet::nodesJson,
                                 host.wallClock()),
                         new IndexerRoutes(
                                 configuration.node(), known, servers.operations(), vertx.eventBus(), this::settingsOf),
+                        new StatusRoutes(fleet.monitor(), magento::backlog),
                         new PauseRoutes(known, servers.operations()),
                         new LockRoutes(
                                 known,
@@ -426,8 +431,8 @@ final class Node implements Readiness, StoreHealth.Listener {
 
     Future<Void> close() {
         magento.stop();
-        return fleet.close()
-                .transform(left -> doorServers.close())
+        return doorServers
+                .close()
                 .eventually(() -> doorVertx.map(Vertx::close).orElseGet(Future::succeededFuture))
                 .eventually(servers::close);
     }

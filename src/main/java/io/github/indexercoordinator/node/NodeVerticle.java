@@ -72,6 +72,8 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> deploy(http, new DeploymentOptions(), fronts))
                 .compose(deployed -> made.openDoor())
                 .compose(deployed -> made.fit())
+                // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
+                .compose(fit -> deploy(made.monitor(), FleetSide.deployment(), fronts))
                 .onSuccess(deployed -> {
                     httpPort = http.port();
                     made.readSuccesses();

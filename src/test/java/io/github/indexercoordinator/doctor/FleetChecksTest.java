@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.doctor.Finding.Grade;
 import java.time.Duration;
@@ -14,31 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is compared between nodes, clocks and a MySQL's settings. */
 final class FleetChecksTest {
-    @Test
-    void nodesOfOneConfigurationFit() {
-        assertEquals(Grade.OK, worst(nodes(node("web1", "abc", "0.1.0"), node("web2", "abc", "0.2.3"))));
-    }
-
-    @Test
-    void anotherConfigurationIsAProblem() {
-        assertEquals(Grade.PROBLEM, worst(nodes(node("web1", "abc", "0.1.0"), node("web2", "abd", "0.1.0"))));
-    }
-
-    @Test
-    void twoNodesOfOneNameAreAProblem() {
-        List<Finding> findings = nodes(node("web1", "abc", "0.1.0"), node("web1", "abc", "0.1.0"));
-        assertTrue(findings.get(2).what().startsWith("2 nodes are called web1"), findings::toString);
-    }
-
-    @Test
-    void aVersionFarAwayIsAWarning() {
-        assertEquals(Grade.WARNING, worst(nodes(node("web1", "abc", "0.3.0"))));
-    }
-
-    @Test
-    void noNodeIsAWarning() {
-        assertEquals(Grade.WARNING, worst(nodes()));
-    }
 
     @ParameterizedTest
     @CsvSource({"0.1.0,0.2.9,true", "0.1.0,0.3.0,false", "1.1.0,0.1.0,false", "dev,dev,true", "dev,0.1.0,false"})
@@ -81,14 +55,6 @@ final class FleetChecksTest {
                 grade,
                 worst(MysqlChecks.of(
                         new MysqlServer("m:1", "11.8", Instant.EPOCH, flush, List.of(grant)), sharesUser)));
-    }
-
-    private static List<Finding> nodes(NodeSeen... nodes) {
-        return NodeChecks.of(new NodesSeen(List.of(nodes), Map.of()), "abc", "0.1.0", "d1");
-    }
-
-    private static NodeSeen node(String name, String configuration, String version) {
-        return new NodeSeen(name, version, configuration, "10.0.0.1", "");
     }
 
     private static Grade worst(List<Finding> findings) {

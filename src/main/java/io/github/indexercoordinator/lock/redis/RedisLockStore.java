@@ -24,7 +24,9 @@ public final class RedisLockStore implements LockStore {
     public static final String NAME = "redis";
 
     private static final RedisScript STORE = RedisScript.ofResource("/lua/store.lua");
-    private static final Duration KEPT = Duration.ofDays(30);
+
+    /** Longer than a year, so that even a yearly job keeps its last run until it is overdue. */
+    private static final Duration KEPT = Duration.ofDays(400);
 
     private static final int LEDGER = 2;
     private static final int FIRST_LOCK = 3;

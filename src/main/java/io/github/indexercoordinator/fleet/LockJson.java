@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.http;
+package io.github.indexercoordinator.fleet;
 
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
@@ -32,6 +32,27 @@ public final class LockJson {
                 .put("paused", pause(status));
     }
 
+    /** Each store's own view. A store that is down has {@code held: null}. */
+    public static JsonObject byStore(LockStatus status) {
+        JsonObject stores = new JsonObject();
+        status.holders().forEach((store, holder) -> {
+            LockStatus own = status.seenBy(store);
+            stores.put(
+                    store,
+                    held(holder)
+                            .put(
+                                    "fence",
+                                    own.ledger().fence() == 0
+                                            ? null
+                                            : own.ledger().fence())
+                            .put("paused", pause(own)));
+        });
+        status.silent()
+                .forEach((store, why) ->
+                        stores.put(store, new JsonObject().putNull("held").put("error", why)));
+        return stores;
+    }
+
     /** Locks that programs hold under names of their own. */
     public static JsonArray programs(List<LockStatus> locks) {
         return new JsonArray(locks.stream()
@@ -53,7 +74,7 @@ public final class LockJson {
     }
 
     /** That nobody can say: not to be mistaken for a free lock. */
-    static JsonObject silent(Throwable failure) {
+    public static JsonObject silent(Throwable failure) {
         return new JsonObject().putNull("held").put("error", "no lock store responds: " + failure.getMessage());
     }
 

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.cli;
+package io.github.indexercoordinator.fleet;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,0 +1,54 @@
+package io.github.indexercoordinator.cli;
+
+import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.fleet.JobStatus;
+import io.github.indexercoordinator.fleet.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Help.Ansi.Style;
+
+/** Formats the problems that {@code status} starts with, and the output of the jobs that were asked for. */
+record ProblemsText(FleetStatus fleet, boolean coloured) {
+    private static final int LAST_LINES = 10;
+
+    /** Ends with an empty line, unless there is nothing to print. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        for (Problem problem : fleet.problems()) {
+            Style style = problem.severity() == Problem.Severity.CRITICAL ? Style.fg_red : Style.fg_yellow;
+            lines.add(new TextTable.Cell(headline(problem), style).styled(coloured));
+            lines.add("  -> " + Terminal.text(problem.remedy()));
+        }
+        for (JobStatus job : fleet.jobs()) {
+            Optional.ofNullable(fleet.details().outputs().get(job.name()))
+                    .ifPresent(output -> lines.addAll(output(job, output)));
+        }
+        if (!lines.isEmpty()) {
+            lines.add("");
+        }
+        return lines;
+    }
+
+    private String headline(Problem problem) {
+        String output = problem.output().isEmpty() ? "" : ": " + problem.output();
+        String since = problem.since()
+                .map(start -> " since " + EventText.clock(start, fleet.at()))
+                .orElse("");
+        return problem.summary() + output + " [" + problem.kind() + since + "]";
+    }
+
+    private static List<String> output(JobStatus job, OutputPart output) {
+        String heading = job.lastRun().failures().times() > 0
+                ? "Output of the last failed run of " + job.name()
+                : job.name() + " is running on " + job.lastRun().node()
+                        + output.silence()
+                                .map(time -> "; no output for " + TimeText.of(time))
+                                .orElse("");
+        List<String> all = output.text().lines().filter(line -> !line.isBlank()).toList();
+        List<String> lines = new ArrayList<>(List.of(Terminal.text(heading) + (all.isEmpty() ? " (no output)" : ":")));
+        all.stream().skip(Math.max(0, all.size() - LAST_LINES)).forEach(line -> lines.add("  " + Terminal.text(line)));
+        return lines;
+    }
+}

@@ -1,0 +1,82 @@
+package io.github.indexercoordinator.fleet;
+
+import io.github.indexercoordinator.lock.RunStats;
+import io.github.indexercoordinator.records.SharedRecord;
+import io.github.indexercoordinator.records.SharedRecords;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps each job's {@link Expectation} in the shared records. Confined to one context. */
+final class Expectations {
+    private static final Logger LOG = LoggerFactory.getLogger(Expectations.class);
+    private static final String KIND = "expected";
+    private static final Duration KEPT = Duration.ofDays(400);
+
+    private final SharedRecords records;
+    private final Map<String, Expectation> byJob = new HashMap<>();
+    private Future<?> writes = Future.succeededFuture();
+
+    Expectations(SharedRecords records) {
+        this.records = records;
+    }
+
+    Optional<Expectation> of(String job) {
+        return Optional.ofNullable(byJob.get(job));
+    }
+
+    Future<?> load() {
+        return records.list(KIND).onSuccess(all -> {
+            byJob.clear();
+            for (SharedRecord record : all) {
+                JsonFields fields = new JsonFields(record.value());
+                fields.instant("since")
+                        .map(since -> new Expectation(fields.text("cadence"), since, fields.flag("changed")))
+                        .ifPresent(expectation -> byJob.put(record.name(), expectation));
+            }
+        });
+    }
+
+    /**
+     * Brings the loaded records in line with the jobs. The writes follow in the background, one at a time.
+     *
+     * @param reloaded whether this node has run with different settings before
+     */
+    void update(List<JobStatus> jobs, boolean reloaded, Instant now) {
+        Set<String> obsolete = new HashSet<>(byJob.keySet());
+        for (JobStatus job : jobs) {
+            String cadence = Expectation.cadenceOf(job.settings());
+            if (cadence.isEmpty()) {
+                continue;
+            }
+            obsolete.remove(job.name());
+            Optional<Expectation> stored = of(job.name());
+            if (stored.filter(known -> known.describes(job.settings())).isEmpty()) {
+                // Only runs under version 0.1, which kept no such record, can have had the same cadence.
+                boolean changed = reloaded
+                        || stored.isPresent()
+                        || RunStats.stored(job.lock().ledger()).isPresent();
+                byJob.put(job.name(), new Expectation(cadence, now, changed));
+                JsonObject json = JsonObject.of("cadence", cadence, "since", now.toString(), "changed", changed);
+                enqueue(() -> records.put(KIND, job.name(), json, KEPT));
+            }
+        }
+        byJob.keySet().removeAll(obsolete);
+        obsolete.forEach(job -> enqueue(() -> records.delete(KIND, job)));
+    }
+
+    private void enqueue(Supplier<Future<?>> write) {
+        writes = writes.transform(previous -> write.get())
+                .onFailure(cause -> LOG.debug("could not store a job's expected cadence", cause));
+    }
+}

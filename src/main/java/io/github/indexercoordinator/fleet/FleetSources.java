@@ -1,0 +1,37 @@
+package io.github.indexercoordinator.fleet;
+
+import io.github.indexercoordinator.event.redis.EventNames;
+import io.github.indexercoordinator.link.RedisLink;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
+import io.github.indexercoordinator.records.SharedRecords;
+import io.vertx.core.Future;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The connections that a snapshot is read from.
+ *
+ * @param redis the read connection of each Redis server, by store name
+ * @param mysql empty without MySQL
+ */
+public record FleetSources(
+        LockOperations locks,
+        StoreHealth health,
+        SharedRecords records,
+        Map<String, RedisLink> redis,
+        EventNames names,
+        Optional<MysqlLockStore> mysql) {
+    /** A Redis connection that is up. */
+    Optional<RedisLink> anyRedis() {
+        return redis.values().stream().filter(RedisLink::isUp).findFirst();
+    }
+
+    /** Identifies the MySQL database; empty if unknown. Without Redis, nodes that see each other share it anyway. */
+    Future<String> database() {
+        return mysql.filter(store -> !redis.isEmpty())
+                .map(store -> store.identity().otherwise(""))
+                .orElseGet(() -> Future.succeededFuture(""));
+    }
+}

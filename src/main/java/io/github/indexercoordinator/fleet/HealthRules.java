@@ -1,0 +1,106 @@
+package io.github.indexercoordinator.fleet;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The only place that decides what is wrong in the fleet. */
+public final class HealthRules {
+    /** Problems of equal severity are listed in this order, so causes come before their effects. */
+    private static final List<HealthRule> ALL = List.of(
+            new StoreDownRule(),
+            new NoNodesRule(),
+            new NodeGoneRule(),
+            new DuplicateNodeRule(),
+            new DatabaseMismatchRule(),
+            new ConfigMismatchRule(),
+            new LedgerFaultRule(),
+            new BlockedRule(),
+            new FailingRule(),
+            new HungRule(),
+            new OverdueRule(),
+            new MissedRunRule(),
+            new LongPauseRule());
+
+    private HealthRules() {}
+
+    /** The kinds that the rules report. Nodes add further kinds through {@link LocalProblems}. */
+    public static List<String> kinds() {
+        return ALL.stream().map(HealthRule::kind).toList();
+    }
+
+    /** Applies every rule, and adds the problems that nodes report about themselves. */
+    public static HealthReport evaluate(FleetSnapshot fleet) {
+        Results results = new Results();
+        ALL.forEach(rule -> rule.check(fleet, results.of(rule.kind())));
+        fleet.nodes().ifPresent(results::addReportedBy);
+        for (String job : jobsOfOtherNodes(fleet)) {
+            kinds().forEach(kind -> results.unknown.add(new Problem.Key(kind, job)));
+        }
+        fleet.observer().ifPresent(own -> {
+            results.add(own);
+            if (fleet.nodes().isEmpty()) {
+                results.unknownKinds.addAll(own.kinds());
+            }
+        });
+        return new HealthReport(
+                fleet.at(),
+                results.problems.values().stream()
+                        .sorted(Comparator.comparing(Problem::severity).reversed())
+                        .toList(),
+                Set.copyOf(results.unknownKinds),
+                Set.copyOf(results.unknown),
+                fleet.stores().stream().noneMatch(StoreStatus::isUp));
+    }
+
+    /** While configurations differ, the reader cannot judge the jobs that only other nodes have. */
+    private static List<String> jobsOfOtherNodes(FleetSnapshot fleet) {
+        return fleet.nodes().stream()
+                .flatMap(nodes -> nodes.settings().values().stream())
+                .flatMap(settings -> settings.jobNames().stream())
+                .filter(job -> !fleet.configuration().indexers().containsKey(job))
+                .toList();
+    }
+
+    private static final class Results {
+        private final Map<Problem.Key, Problem> problems = new LinkedHashMap<>();
+        private final Set<String> unknownKinds = new HashSet<>();
+        private final Set<Problem.Key> unknown = new HashSet<>();
+
+        void addReportedBy(Membership nodes) {
+            nodes.reports().forEach(this::add);
+            Stream.concat(nodes.gone().stream(), nodes.uncertain().stream())
+                    .flatMap(node -> node.report().stream())
+                    .flatMap(report -> report.problems().stream())
+                    .forEach(problem -> unknown.add(problem.key()));
+        }
+
+        void add(NodeReport report) {
+            report.problems().forEach(problem -> problems.putIfAbsent(problem.key(), problem));
+            unknownKinds.addAll(report.unknownKinds());
+        }
+
+        HealthRule.Findings of(String kind) {
+            return new HealthRule.Findings() {
+                @Override
+                public void report(Problem problem) {
+                    problems.putIfAbsent(problem.key(), problem);
+                }
+
+                @Override
+                public void unknown(String subject) {
+                    unknown.add(new Problem.Key(kind, subject));
+                }
+
+                @Override
+                public void unknownForAll() {
+                    unknownKinds.add(kind);
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.github.indexercoordinator.fleet;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The fleet's nodes, each list sorted by name. A node that stopped cleanly or was forgotten is in none.
+ *
+ * @param gone nodes whose heartbeats have stopped
+ * @param uncertain nodes that have not had the time to send a heartbeat since a store outage
+ * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
+ * @param settings the shared settings by configuration hash; only read when the hashes differ
+ */
+public record Membership(
+        List<Member> live,
+        List<Member> gone,
+        List<Member> uncertain,
+        boolean complete,
+        Map<String, SettingDigests> settings) {
+    /** How often a node publishes its heartbeat. */
+    static final Duration HEARTBEAT = Duration.ofSeconds(9);
+
+    /** A node is gone after missing three heartbeats. */
+    static final Duration GONE_AFTER = Duration.ofSeconds(35);
+
+    /** How long a node that is gone stays listed. */
+    static final Duration REMEMBERED = Duration.ofHours(24);
+
+    /** A node, and whether its last sign of life is recent enough. */
+    record Sighting(Member node, boolean live) {}
+
+    /** Sorts nodes into the three lists. */
+    static Membership of(List<Sighting> sightings, Instant now, boolean complete) {
+        Map<Boolean, List<Member>> byLiveness = sightings.stream()
+                .filter(seen -> seen.live() || seen.node().seenAt().isAfter(now.minus(REMEMBERED)))
+                .sorted(Comparator.comparing(seen -> seen.node().name()))
+                .collect(Collectors.partitioningBy(
+                        Sighting::live, Collectors.mapping(Sighting::node, Collectors.toList())));
+        List<Member> live = byLiveness.getOrDefault(true, List.of());
+        List<Member> late = byLiveness.getOrDefault(false, List.of());
+        Membership settled = new Membership(live, late, List.of(), complete, Map.of());
+        boolean justRecovered = settled.recoveredAt()
+                .filter(at -> now.isBefore(at.plus(GONE_AFTER)))
+                .isPresent();
+        return justRecovered ? new Membership(live, List.of(), late, complete, Map.of()) : settled;
+    }
+
+    Membership withSettings(Map<String, SettingDigests> known) {
+        return new Membership(live, gone, uncertain, complete, Map.copyOf(known));
+    }
+
+    /** The reports of the live nodes. */
+    public List<NodeReport> reports() {
+        return live.stream().flatMap(node -> node.report().stream()).toList();
+    }
+
+    /** The end of the last store outage; empty if it affected only some nodes. */
+    Optional<Instant> recoveredAt() {
+        return reports().stream()
+                .flatMap(report -> report.recoveredAt().stream())
+                .max(Comparator.naturalOrder())
+                .filter(end -> live.stream().noneMatch(node -> workedThrough(node, end)));
+    }
+
+    private static boolean workedThrough(Member node, Instant outageEnd) {
+        return node.seenAt().isAfter(outageEnd)
+                && node.report()
+                        .map(report -> report.recoveredAt().orElse(report.startedAt()))
+                        .filter(since -> since.plus(GONE_AFTER).isBefore(outageEnd))
+                        .isPresent();
+    }
+}

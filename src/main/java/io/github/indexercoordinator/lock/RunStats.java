@@ -1,0 +1,175 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.event.RunKind;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A summary of a job's recent runs. It is kept in the ledger, so health checks need no event history, and it plays no
+ * part in locking. Times are milliseconds since 1970, or 0 if unknown.
+ *
+ * @param startedAt when the last job run or {@code exec} started; socket locks do not count
+ * @param endedAt when that run ended
+ * @param succeededAt when a job run last succeeded
+ * @param durations of the last successful job runs, the newest first
+ * @param failures the nodes whose last run of this job failed, the newest first
+ */
+public record RunStats(
+        long startedAt, long endedAt, long succeededAt, List<Duration> durations, List<NodeFailure> failures) {
+    public static final RunStats NONE = new RunStats(0, 0, 0, List.of(), List.of());
+
+    private static final LedgerField<RunStats> FIELD = new LedgerField<>("runs", RunStats::toJson, RunStats::fromJson);
+    private static final int MAX_DURATIONS = 9;
+    private static final int MAX_NODES = 3;
+    private static final int MAX_TEXT = 200;
+
+    /**
+     * Consecutive failures on one node.
+     *
+     * @param at when the last of them ended
+     * @param error a line of job output; it may contain secrets
+     * @param isolated whether it failed both before and after a success elsewhere, which points at the node
+     */
+    public record NodeFailure(
+            String node,
+            int times,
+            Instant since,
+            Instant at,
+            String runId,
+            String detail,
+            String error,
+            boolean byExec,
+            boolean isolated) {}
+
+    /** The summary up to and including the ledger's last run. */
+    public static RunStats of(Ledger ledger) {
+        return stored(ledger).orElse(NONE).including(ledger.last().info());
+    }
+
+    /** The summary of the runs before the last; empty if only version 0.1 has written the ledger. */
+    public static Optional<RunStats> stored(Ledger ledger) {
+        return ledger.get(FIELD).map(LedgerField.Tagged::value);
+    }
+
+    /** Adds the last run to the stored summary, before the next run replaces it. */
+    static Ledger archiveLastRun(Ledger ledger) {
+        RunInfo last = ledger.last().info();
+        return last.endedAt() > 0 && last.kind().countsAsResult()
+                ? ledger.with(FIELD, ledger.fence(), of(ledger))
+                : ledger;
+    }
+
+    /** This summary with one more run. Adding the same run again changes nothing. */
+    public RunStats including(RunInfo run) {
+        boolean known = run.startedAt() == startedAt && run.endedAt() == endedAt;
+        if (known || run.startedAt() == 0 || !run.kind().countsAsResult()) {
+            return this;
+        }
+        return switch (run.outcome()) {
+            case "succeeded" -> afterSuccess(run);
+            case "failed", "timed-out" -> afterFailure(run);
+            default -> new RunStats(run.startedAt(), run.endedAt(), succeededAt, durations, failures);
+        };
+    }
+
+    private RunStats afterSuccess(RunInfo run) {
+        // If this node failed too and has recovered, the fault was not specific to the other nodes.
+        boolean recovered = failureOn(run.node()).isPresent();
+        List<NodeFailure> remaining = failures.stream()
+                .filter(failure -> !failure.node().equals(run.node()) && (failure.isolated() || !recovered))
+                .toList();
+        if (run.kind() != RunKind.JOB) {
+            return new RunStats(run.startedAt(), run.endedAt(), succeededAt, durations, remaining);
+        }
+        Duration took = Duration.ofMillis(Math.max(0, run.endedAt() - run.startedAt()));
+        List<Duration> recent = Stream.concat(Stream.of(took), durations.stream())
+                .limit(MAX_DURATIONS)
+                .toList();
+        return new RunStats(run.startedAt(), run.endedAt(), run.endedAt(), recent, remaining);
+    }
+
+    private RunStats afterFailure(RunInfo run) {
+        Optional<NodeFailure> before = failureOn(run.node());
+        Instant at = Instant.ofEpochMilli(run.endedAt());
+        String error = run.failures().error();
+        NodeFailure failure = new NodeFailure(
+                run.node(),
+                before.map(NodeFailure::times).orElse(0) + 1,
+                before.map(NodeFailure::since).orElse(at),
+                at,
+                run.failures().runId(),
+                shorten(run.detail()),
+                error.equals(run.detail()) ? "" : shorten(error),
+                run.kind() == RunKind.EXEC,
+                before.filter(first -> first.since().toEpochMilli() < succeededAt)
+                        .isPresent());
+        Stream<NodeFailure> others =
+                failures.stream().filter(other -> !other.node().equals(run.node()));
+        List<NodeFailure> all =
+                Stream.concat(Stream.of(failure), others).limit(MAX_NODES).toList();
+        return new RunStats(run.startedAt(), run.endedAt(), succeededAt, durations, all);
+    }
+
+    /** The failures on a node since the job last succeeded there. */
+    public Optional<NodeFailure> failureOn(String node) {
+        return failures.stream().filter(failure -> failure.node().equals(node)).findFirst();
+    }
+
+    private static String shorten(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_TEXT));
+    }
+
+    private JsonObject toJson() {
+        JsonArray failed = new JsonArray();
+        failures.forEach(failure -> failed.add(new JsonObject()
+                .put("node", failure.node())
+                .put("times", failure.times())
+                .put("since", failure.since().toEpochMilli())
+                .put("at", failure.at().toEpochMilli())
+                .put("run", failure.runId())
+                .put("detail", failure.detail())
+                .put("error", failure.error())
+                .put("exec", failure.byExec())
+                .put("isolated", failure.isolated())));
+        return new JsonObject()
+                .put("startedAt", startedAt)
+                .put("endedAt", endedAt)
+                .put("succeededAt", succeededAt)
+                .put(
+                        "durations",
+                        new JsonArray(durations.stream().map(Duration::toMillis).toList()))
+                .put("failures", failed);
+    }
+
+    private static RunStats fromJson(JsonObject json) {
+        return new RunStats(
+                json.getLong("startedAt"),
+                json.getLong("endedAt"),
+                json.getLong("succeededAt"),
+                json.getJsonArray("durations").stream()
+                        .map(millis -> Duration.ofMillis(((Number) millis).longValue()))
+                        .toList(),
+                json.getJsonArray("failures").stream()
+                        .map(failure -> failureFromJson((JsonObject) failure))
+                        .toList());
+    }
+
+    private static NodeFailure failureFromJson(JsonObject json) {
+        FieldReader fields = new FieldReader(json);
+        return new NodeFailure(
+                fields.text("node"),
+                fields.count("times"),
+                Instant.ofEpochMilli(fields.number("since")),
+                Instant.ofEpochMilli(fields.number("at")),
+                fields.text("run"),
+                fields.text("detail"),
+                fields.text("error"),
+                json.getBoolean("exec", false),
+                json.getBoolean("isolated", false));
+    }
+}

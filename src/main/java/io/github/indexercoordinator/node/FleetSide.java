@@ -1,0 +1,118 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.HostName;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.doctor.CommandChecks;
+import io.github.indexercoordinator.doctor.Finding;
+import io.github.indexercoordinator.fleet.DatabaseMismatchRule;
+import io.github.indexercoordinator.fleet.FleetMonitor;
+import io.github.indexercoordinator.fleet.FleetSnapshot;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.LocalNode;
+import io.github.indexercoordinator.fleet.LocalProblems;
+import io.github.indexercoordinator.fleet.ReloadProblems;
+import io.github.indexercoordinator.link.RedisLink;
+import io.github.indexercoordinator.metrics.FleetMetrics;
+import io.github.indexercoordinator.metrics.NodeMetrics;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the fleet monitor to the rest of a node. */
+public final class FleetSide {
+    private static final Logger LOG = LoggerFactory.getLogger(FleetSide.class);
+
+    private final LocalProblems localProblems = new LocalProblems();
+    private final FleetMonitor monitor;
+    private List<String> loggedWarnings = List.of();
+
+    FleetSide(Vertx vertx, LiveConfiguration live, Servers servers, HostResources host, NodeMetrics metrics) {
+
+        LocalNode node = new LocalNode(
+                Version.current(),
+                HostName.current(),
+                localProblems,
+                role -> new Addresses(live.current()).name(role),
+                job -> vertx.executeBlocking(() -> startFault(job), false));
+        monitor = new FleetMonitor(live, sources(live.current(), servers), node, host.clock());
+        monitor.subscribe(new FleetMetrics(host.metrics(), monitor, metrics.successes())::update);
+        monitor.subscribe(report -> logNewWarnings());
+        ReloadProblems.register(localProblems, live);
+    }
+
+    /** The connections that the fleet's health is read from, for nodes and commands alike. */
+    public static FleetSources sources(Configuration configuration, Servers servers) {
+        // The Redis servers come first among the lock stores, in the same order.
+        Map<String, RedisLink> redis = new LinkedHashMap<>();
+        for (RedisLink link : servers.everyRedis()) {
+            redis.put(servers.locks().members().get(redis.size()).name(), link);
+        }
+        return new FleetSources(
+                servers.operations(),
+                servers.health(),
+                servers.records(),
+                redis,
+                Servers.eventNames(configuration),
+                servers.mysql());
+    }
+
+    /** One thread for the monitor, and one for its file checks. */
+    static DeploymentOptions deployment() {
+        return new DeploymentOptions()
+                .setThreadingModel(ThreadingModel.WORKER)
+                .setWorkerPoolName("fleet")
+                .setWorkerPoolSize(2);
+    }
+
+    FleetMonitor monitor() {
+        return monitor;
+    }
+
+    LocalProblems localProblems() {
+        return localProblems;
+    }
+
+    private static String startFault(IndexerSettings job) {
+        return new CommandChecks(System.getenv().getOrDefault("PATH", ""), System.getProperty("user.name", "?"))
+                .of(List.of(job)).stream()
+                        .filter(finding -> finding.grade() == Finding.Grade.PROBLEM)
+                        .map(Finding::what)
+                        .findFirst()
+                        .orElse("");
+    }
+
+    private List<String> warnings() {
+        return monitor.latest().stream()
+                .flatMap(report -> report.problems().stream())
+                .filter(problem -> problem.kind().equals(DatabaseMismatchRule.KIND))
+                .map(problem -> problem.summary() + ". " + problem.remedy())
+                .toList();
+    }
+
+    private void logNewWarnings() {
+        List<String> current = warnings();
+        current.stream().filter(warning -> !loggedWarnings.contains(warning)).forEach(LOG::warn);
+        loggedWarnings = current;
+    }
+
+    /** The fields {@code nodes} and {@code warnings} of {@code GET /api/locks}. */
+    JsonObject nodesJson() {
+        JsonArray all = new JsonArray();
+        monitor.snapshot().flatMap(FleetSnapshot::nodes).ifPresent(nodes -> {
+            nodes.gone()
+                    .forEach(node -> all.add(JsonObject.of(
+                            "node", node.name(), "goneSince", node.seenAt().toString())));
+            nodes.live().forEach(node -> all.add(JsonObject.of("node", node.name())));
+        });
+        return new JsonObject().put("nodes", all).put("warnings", new JsonArray(warnings()));
+    }
+}
