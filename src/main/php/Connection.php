@@ -6,7 +6,6 @@ namespace IndexerCoordinator\Locks;
 /** One connection to the coordinator's node on this host, which holds one lock at a time. Made anew when the node was restarted: that frees nothing. */
 class Connection
 {
-    private static int $count = 0;
     /** @var array<string, true> the names of those whose "unlock" no node has heard */
     private static array $left = [];
 
@@ -15,12 +14,18 @@ class Connection
     private string $name;
     /** @var resource|null */
     private $stream = null;
-    /** Whether an answer is still to come that nobody has waited for. */
-    private bool $owed = false;
+    /** Why the last request got no answer. */
+    public string $error = '';
+    /** Whether a restarted node can tell that this process is still alive. */
+    public bool $survivesRestart = true;
+    /** @var resource|null a file lock that shows a node in another container that this process is alive */
+    private $lifeline = null;
 
     public function __construct(private string $socket)
     {
-        $this->name = getmypid() . ' ' . ++self::$count; // by which the next node knows whose lock it is
+        // A restarted node recognizes the holder by this name. A process id alone is not unique across containers.
+        $namespace = (int) preg_replace('/\D/', '', (string) @readlink('/proc/self/ns/pid'));
+        $this->name = sprintf('%d %s pidns=%d', getmypid(), bin2hex(random_bytes(8)), $namespace);
     }
 
     /** The answer to a line. Null: no node responds within so many seconds. */
@@ -41,14 +46,6 @@ class Connection
         return null;
     }
 
-    /** Frees what it has and does not wait for that. False: no node was told; it is free when this process next asks one for anything. */
-    public function free(): bool
-    {
-        self::$left[$this->name] = true; // until the answer is read
-        $this->holds = false;
-        return $this->owed = $this->stream && @fwrite($this->stream, "unlock\n");
-    }
-
     /** Drops the connection; what it has is free when a node next responds to this process. */
     public function close(): void
     {
@@ -60,29 +57,47 @@ class Connection
     /** @return resource|null */
     private function connect(int $patience)
     {
-        $this->owed = false;
         $this->stream = @stream_socket_client('unix://' . $this->socket, $code, $why, $patience) ?: null;
+        if ($this->stream === null) {
+            $this->error = "the node is unreachable ($why)";
+        }
         foreach ($this->stream ? [...array_keys(self::$left), $this->name] : [] as $name) {
             $keeps = $name === $this->name && $this->holds;
-            if ($this->answer("process $name", min($patience, 2)) === false || !$keeps && $this->answer('unlock', min($patience, 2)) === false) {
+            $greeting = $this->answer("process $name", min($patience, 2));
+            if ($greeting === false || !$keeps && $this->answer('unlock', min($patience, 2)) === false) {
                 return null;
+            }
+            if ($name === $this->name) {
+                $this->survivesRestart = $this->holdLifeline($greeting);
             }
             unset(self::$left[$name]);
         }
         return $this->stream;
     }
 
+    private function holdLifeline(string $greeting): bool
+    {
+        if (preg_match('/^ok lifeline ([0-9a-f-]+)$/', $greeting, $match) !== 1) {
+            return str_starts_with($greeting, 'ok');
+        }
+        $file = @fopen("{$this->socket}-lifelines/{$match[1]}", 'r');
+        if ($file === false || !flock($file, LOCK_SH)) {
+            return false;
+        }
+        $this->lifeline = $file;
+        return true;
+    }
+
     private function answer(string $line, int $patience): string|false
     {
         stream_set_timeout($this->stream, $patience);
         $sent = @fwrite($this->stream, $line . "\n");
-        if ($this->owed) {
-            $this->owed = false;
-            if (fgets($this->stream) === false) {
-                return false;
-            }
-            unset(self::$left[$this->name]);
+        $answer = $sent ? @fgets($this->stream) : false;
+        if ($answer === false) {
+            $this->error = stream_get_meta_data($this->stream)['timed_out']
+                ? "the node did not answer within $patience s"
+                : 'the node closed the connection';
         }
-        return $sent ? fgets($this->stream) : false;
+        return $answer;
     }
 }

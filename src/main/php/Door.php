@@ -3,6 +3,8 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Locks;
 
+use Psr\Log\LoggerInterface;
+
 /**
  * Locks of the coordinator. Each has a connection to the node on this host and lasts as long as that, so it is free in the moment in which
  * this process ends, however it ends. A forked child keeps what it has inherited from being free, but cannot free it.
@@ -12,16 +14,22 @@ class Door
     /** Seconds within which a node answers; if it does not, it is not asked again for a while. */
     private const PATIENCE = 2;
     private const REST = 10;
+    /** Seconds beyond the requested wait. The node may first give an earlier waiter its turn. */
+    private const GRANT_MARGIN = 5;
+    /** Seconds. A release may have to wait for a slow lock store. */
+    private const UNLOCK_TIMEOUT = 10;
     private const ENDLESS = 366 * 86400;
 
     /** @var array<string, Connection> by the name that each holds */
     private array $held = [];
-    /** @var array<string, Connection> those that hold nothing, by the name that each had last: its "unlock" may still be on its way */
+    /** @var array<string, Connection> connections that hold no lock, by the name they last held */
     private array $idle = [];
     private int $process = 0;
     private float $silentUntil = 0;
+    private bool $warnedOfRestarts = false;
 
-    public function __construct(private Settings $settings)
+    /** The logger is optional so that DI configuration compiled for an older version of the module still works. */
+    public function __construct(private Settings $settings, private ?LoggerInterface $logger = null)
     {
     }
 
@@ -30,11 +38,15 @@ class Door
     {
         $connection = $this->has($name) ? $this->held[$name] : $this->idle($name);
         $this->idle = array_filter($this->idle, fn (Connection $idle) => $idle !== $connection);
-        $answer = $this->ask($connection, "lock $timeout " . $this->word($name), $timeout < 0 ? self::ENDLESS : $timeout + self::PATIENCE);
+        $answer = $this->ask($connection, "lock $timeout " . $this->word($name), $timeout < 0 ? self::ENDLESS : $timeout + self::GRANT_MARGIN);
         $connection->holds = str_starts_with($answer ?? '', 'ok');
         unset($this->held[$name]);
         if ($connection->holds) {
             $this->held[$name] = $connection;
+            if (!$connection->survivesRestart && !$this->warnedOfRestarts) {
+                $this->warnedOfRestarts = true;
+                $this->warn('the node cannot monitor this process, so its locks will not survive a node restart');
+            }
             return true;
         }
         $this->idle[$name] = $connection;
@@ -57,7 +69,7 @@ class Door
         return $this->has($name) && str_starts_with($this->ask($this->held[$name], 'held', self::PATIENCE) ?? '', 'ok');
     }
 
-    /** Frees a lock, and does not wait for that; false if this process has not got it, or no node hears. */
+    /** Returns once the lock is free. False if this process did not hold it, or the node did not confirm. */
     public function unlock(string $name): bool
     {
         if (!$this->has($name)) {
@@ -66,7 +78,12 @@ class Door
         $connection = $this->held[$name];
         unset($this->held[$name]);
         $this->idle[$name] = $connection;
-        return $connection->free();
+        $answer = $this->ask($connection, 'unlock', self::UNLOCK_TIMEOUT);
+        $connection->holds = false;
+        if ($answer === null) {
+            $connection->close();
+        }
+        return $answer === 'ok';
     }
 
     /** Whether anybody has the lock. Null: no node responds. */
@@ -107,9 +124,36 @@ class Door
         $answer = $connection->ask($line, $patience);
         if ($answer === null || str_starts_with($answer, 'silent')) {
             $this->silentUntil = microtime(true) + self::REST;
+            $this->log($line, $answer === null ? $connection->error : substr($answer, strlen('silent ')));
             return null;
         }
+        if (str_starts_with($answer, 'error')) {
+            $this->log($line, $answer);
+        }
         return $answer;
+    }
+
+    private function log(string $request, string $reason): void
+    {
+        $this->warn(sprintf(
+            '"%s" failed on %s: %s. %s',
+            $request,
+            $this->settings->socket(),
+            $reason,
+            $this->settings->withOwn()
+                ? "The shop's own lock provider still applies."
+                : 'Cron jobs and consumers cannot start on this server.'
+        ));
+    }
+
+    private function warn(string $text): void
+    {
+        $message = "indexer-coordinator: $text";
+        if ($this->logger === null) {
+            error_log($message);
+        } else {
+            $this->logger->warning($message);
+        }
     }
 
     /** The coordinator takes printable names without blanks; others go by their MD5 sum. */

@@ -23,13 +23,16 @@ class Locks implements LockManagerInterface
             return true;
         }
         if (!$this->settings->withOwn()) {
-            return $this->door->lock($name, $timeout) === true;
+            return $this->lockWithoutFallback($name, $timeout);
         }
-        // First, and always: who cannot reach a node and who can exclude each other by it. Not every provider grants a name twice.
+        $started = microtime(true);
+        // The shop's lock comes first: it also excludes servers that have no node or no module.
+        // It is not requested twice, because some providers would block on their own lock.
         if (!$this->door->has($name) && !$this->own->lock($name, $timeout)) {
             return false;
         }
-        if ($this->door->lock($name, $timeout) !== false) {
+        $remaining = $timeout < 0 ? $timeout : max(0, $timeout - (int) (microtime(true) - $started));
+        if ($this->door->lock($name, $remaining) !== false) {
             return true;
         }
         $this->own->unlock($name);
@@ -46,10 +49,10 @@ class Locks implements LockManagerInterface
             return true;
         }
         $had = $this->door->unlock($name);
-        return $this->settings->withOwn() ? $this->own->unlock($name) : $had;
+        return ($this->settings->withOwn() && $this->own->unlock($name)) || $had;
     }
 
-    /** @inheritdoc True also when nobody can say: whoever asks would else take over from somebody who is at work. */
+    /** @inheritdoc Without the shop's provider, an unreachable node counts as locked. */
     public function isLocked(string $name): bool
     {
         if (!$this->settings->covers($name)) {
@@ -58,6 +61,19 @@ class Locks implements LockManagerInterface
         if ($this->settings->installing()) {
             return false;
         }
-        return $this->settings->withOwn() ? $this->own->isLocked($name) : $this->door->isLocked($name) !== false;
+        if (!$this->settings->withOwn()) {
+            return $this->door->isLocked($name) !== false;
+        }
+        // Magento closes its database connection before it forks, which drops the shop's lock but not ours.
+        return $this->own->isLocked($name) || ($this->door->isLocked($name) ?? $this->door->has($name));
+    }
+
+    /** Magento's indexers ignore the result of an unlimited wait, so such a wait also waits for the node. */
+    private function lockWithoutFallback(string $name, int $timeout): bool
+    {
+        while (($granted = $this->door->lock($name, $timeout)) === null && $timeout < 0) {
+            sleep(1);
+        }
+        return $granted === true;
     }
 }

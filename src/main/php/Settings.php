@@ -30,7 +30,7 @@ class Settings
     /** Whether the shop's own provider is asked for the same lock as well, so that a server without a node still excludes the others. */
     public function withOwn(): bool
     {
-        return (bool)$this->env->get('indexer_coordinator/with_own', false);
+        return (bool)$this->env->get('indexer_coordinator/with_own', true);
     }
 
     /** While Magento is being installed there is nobody to exclude. */

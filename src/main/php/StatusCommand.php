@@ -17,15 +17,15 @@ class StatusCommand extends Command
 
     protected function configure(): void
     {
-        $this->setDescription('Shows which server runs which indexer, and who holds which lock');
+        $this->setDescription('Shows running indexers and lock holders on all servers');
     }
 
     protected function execute(InputInterface $input, OutputInterface $output): int
     {
         $page = $this->door->page();
         $output->writeln(
-            $page ?? 'No node of indexer-coordinator responds on ' . $this->settings->socket()
-                . '. See that it runs and that this user may connect (door.socket, door.group).',
+            $page ?? 'Cannot reach the indexer-coordinator node at ' . $this->settings->socket()
+                . '. Check that it is running and that this user may connect (door.socket, door.group).',
             OutputInterface::OUTPUT_RAW
         );
         return $page === null ? Command::FAILURE : Command::SUCCESS;
