@@ -13,6 +13,7 @@ import io.github.indexercoordinator.config.ThisUser;
 import io.github.indexercoordinator.http.TokenFile;
 import io.github.indexercoordinator.log.LogSetup;
 import io.github.indexercoordinator.magento.MagentoInstallations;
+import io.github.indexercoordinator.magento.ShopMonitor;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.node.NodeVertx;
@@ -28,9 +29,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,13 +49,15 @@ final class ForegroundNode implements NodeRunner {
     // What stopping may take beyond stop.wait and the longest killGrace; systemd's limit is to be 5 s above these.
     private static final Duration STOPPING_MARGIN = Duration.ofSeconds(4);
 
-    private static final Duration FIRST_DISCOVERY = Duration.ofMinutes(1);
-    private static final Duration DISCOVERY_INTERVAL = Duration.ofMinutes(5);
+    private enum Task {
+        RELOAD,
+        DISCOVER
+    }
 
     private final Callable<HostResources> hosts;
     private final ConfigurationSource source;
     private final CompletableFuture<Void> signalled = new CompletableFuture<>();
-    private final Semaphore reloadRequests = new Semaphore(0);
+    private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     private volatile @Nullable Vertx working;
 
     /**
@@ -72,7 +76,7 @@ final class ForegroundNode implements NodeRunner {
     public void prepare() {
         Signals.pass(signal -> {
             if (signal.name().equals("HUP")) {
-                reloadRequests.release();
+                tasks.add(Task.RELOAD);
                 return;
             }
             LOG.atInfo().addKeyValue("signal", signal.name()).log("stopping");
@@ -118,6 +122,10 @@ final class ForegroundNode implements NodeRunner {
     }
 
     private void work(Vertx vertx, NodeVerticle node, Configuration configuration) throws Exception {
+        vertx.eventBus()
+                .localConsumer(ShopMonitor.DISCOVER, message -> tasks.add(Task.DISCOVER))
+                .completion()
+                .await();
         String deployment =
                 vertx.deployVerticle(node).recover(ForegroundNode::explain).await();
         LOG.atInfo()
@@ -144,14 +152,15 @@ final class ForegroundNode implements NodeRunner {
                         .plus(node.configuration().current().stop().waitFor()));
     }
 
-    /** Reloads after each SIGHUP, and otherwise polls Magento for new indexers. */
+    /** Reloads after each SIGHUP, and asks Magento for its indexers on request. */
     private void serveReloads(Reloader reloader) {
         ConfigurationLoader discovery =
                 ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess().insisting());
         try {
-            for (Duration pause = FIRST_DISCOVERY; !signalled.isDone(); pause = DISCOVERY_INTERVAL) {
-                if (reloadRequests.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-                    reloadRequests.drainPermits();
+            while (!signalled.isDone()) {
+                Task task = tasks.take();
+                tasks.removeIf(task::equals);
+                if (task == Task.RELOAD) {
                     reloader.reload(source);
                 } else {
                     reloader.rediscover(discovery);

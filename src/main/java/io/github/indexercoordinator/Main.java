@@ -15,6 +15,7 @@ import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.SystemBootClock;
 import java.time.Clock;
+import java.util.List;
 
 /** The whole of {@code java -jar}. */
 public final class Main {
@@ -23,7 +24,8 @@ public final class Main {
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
         BootClock clock = SystemBootClock.ofThisHost();
-        ConfigurationSource source = ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess());
+        ConfigurationSource source =
+                ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess().forArguments(List.of(args)));
         System.exit(CommandLines.create(
                         source, node(clock, source), new HostParts(clock, System.getenv(), () -> launcher(clock)))
                 .execute(args));

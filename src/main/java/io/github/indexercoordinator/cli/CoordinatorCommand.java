@@ -3,14 +3,17 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.log.LogSetup;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
 
 /** The root of the command line, and the options that every command has. */
 @Command(
@@ -52,6 +55,9 @@ final class CoordinatorCommand {
             description = "Say more on standard error: connections, and the causes of internal errors.")
     private boolean verbose;
 
+    @Spec
+    private @Nullable CommandSpec spec;
+
     private @Nullable Path read;
 
     CoordinatorCommand(ConfigurationSource source, HostParts host) {
@@ -73,6 +79,13 @@ final class CoordinatorCommand {
         }
         Configuration configuration = source.load(file, purpose);
         read = configuration.file();
+        if (purpose == Purpose.CLIENT
+                && spec != null
+                && configuration.warnings().contains(Installation.NO_DATABASE)) {
+            // The nodes may use MySQL. A pause or resume that misses that store can come undone later.
+            spec.commandLine().getErr().println("warning: " + Installation.NO_DATABASE);
+            spec.commandLine().getErr().flush();
+        }
         return configuration;
     }
 

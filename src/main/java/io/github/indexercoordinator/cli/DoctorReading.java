@@ -52,7 +52,7 @@ final class DoctorReading {
         servers.locks().members().forEach(this::silence);
         return redis().compose(done -> mysql())
                 .compose(done -> fleet())
-                .compose(done -> magentosCron())
+                .compose(done -> magento())
                 .map(done -> {
                     findings.addAll(ClockChecks.of(clocks));
                     return findings;
@@ -154,6 +154,21 @@ final class DoctorReading {
         return new FleetReader(configuration, FleetSide.sources(configuration, servers))
                 .read(configuration.indexers().values())
                 .onSuccess(fleet -> findings.addAll(NodeChecks.of(fleet, Version.current())));
+    }
+
+    private Future<@Nullable Void> magento() {
+        return servers.shopFaults()
+                .map(faults -> faults.stream()
+                        .map(fault -> fault.isError()
+                                ? Finding.problem("magento", fault.summary(), fault.remedy())
+                                : Finding.warning("magento", fault.summary(), fault.remedy()))
+                        .toList())
+                .otherwise(cause ->
+                        List.of(Finding.warning("magento", "cannot check the indexers: " + cause.getMessage(), "")))
+                .compose(found -> {
+                    findings.addAll(found);
+                    return magentosCron();
+                });
     }
 
     private Future<@Nullable Void> magentosCron() {

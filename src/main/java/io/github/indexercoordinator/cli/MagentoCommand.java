@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
+import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ThisUser;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -18,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "magento",
         description = {
-            "Puts Magento's own locks under the coordinator: those of indexers, views, cron and consumers.",
-            "They exclude all servers then, and are free as soon as their process ends."
+            "Install or remove the module that shares Magento's locks across servers.",
+            "It covers the locks of indexers, views, cron jobs and queue consumers."
         })
 final class MagentoCommand extends Subcommand {
     static final String MODULE = "IndexerCoordinator_Locks";
@@ -45,12 +47,10 @@ final class MagentoCommand extends Subcommand {
     @Command(
             name = "install",
             description = {
-                "Adds the module " + MODULE + " to a Magento, as the owner of its files.",
-                "It copies the module into app/code and runs bin/magento module:enable; nothing else is changed."
+                "Install the module " + MODULE + ". Run this as the owner of Magento's files.",
+                "Copies the module into app/code and runs bin/magento module:enable."
             })
-    int install(
-            @Parameters(paramLabel = "DIRECTORY", description = "Magento's folder, that of bin/magento.")
-                    Path directory)
+    int install(@Parameters(paramLabel = "DIRECTORY", description = "Magento's root directory.") Path directory)
             throws Exception {
         check(directory, "install");
         Path place = directory.resolve(PLACE);
@@ -63,35 +63,40 @@ final class MagentoCommand extends Subcommand {
         }
         say("copied the module to " + place);
         magento(directory, "module:enable");
-        say(
-                "Magento's locks of indexers, views, cron and consumers are the coordinator's now; see them by bin/magento indexer-lock:status");
+        say("enabled the module; list its locks with: bin/magento indexer-lock:status");
         say("in production mode, run: bin/magento setup:di:compile");
         socket(directory);
         return ExitCode.DONE.value();
     }
 
-    /** Without a node that listens, none of these locks could be had. */
+    /** Prints the remaining setup steps. A build server has neither a configuration nor an env.php. */
     private void socket(Path directory) throws Exception {
-        Configuration configuration = root.configuration();
+        Configuration configuration;
+        try {
+            configuration = root.configuration();
+        } catch (ConfigurationException unavailable) {
+            say("next: set door.socket to " + USUAL_SOCKET + " on each server (not checked: " + unavailable.getMessage()
+                    + ")");
+            return;
+        }
+        Path env = directory.resolve("app/etc/env.php");
         String socket = configuration.door().map(DoorSettings::socket).orElse("");
         if (socket.isEmpty()) {
-            say(
-                    "STILL MISSING: the node on this server has no door.socket, so cron and indexers get no lock. Set it to "
-                            + USUAL_SOCKET + " and restart the node");
+            say("next: set door.socket to " + USUAL_SOCKET + " and restart the node");
         } else if (!socket.equals(USUAL_SOCKET)
-                && !Files.readString(directory.resolve("app/etc/env.php")).contains(socket)) {
-            say("STILL MISSING: add to app/etc/env.php: 'indexer_coordinator' => ['socket' => '" + socket + "'],");
+                && !(Files.isReadable(env) && Files.readString(env).contains(socket))) {
+            say("next: add to app/etc/env.php: 'indexer_coordinator' => ['socket' => '" + socket + "'],");
         }
     }
 
-    @Command(name = "uninstall", description = "Takes it back: disables the module and deletes its files.")
-    int uninstall(
-            @Parameters(paramLabel = "DIRECTORY", description = "Magento's folder, that of bin/magento.")
-                    Path directory)
+    @Command(name = "uninstall", description = "Disable the module and delete its files.")
+    int uninstall(@Parameters(paramLabel = "DIRECTORY", description = "Magento's root directory.") Path directory)
             throws Exception {
         check(directory, "uninstall");
         magento(directory, "module:disable");
         Path place = directory.resolve(PLACE);
+        // A copy installed by Composer stays, and setup:upgrade would enable it again if it had no entry.
+        boolean copied = Files.isDirectory(place);
         for (String file : FILES) {
             Files.deleteIfExists(place.resolve(file));
         }
@@ -101,22 +106,39 @@ final class MagentoCommand extends Subcommand {
                 Files.delete(folder);
             }
         }
-        say("Magento's locks are its own again; " + place + " is deleted");
+        if (copied) {
+            removeFromModuleList(directory.resolve("app/etc/config.php"));
+        }
+        say("deleted " + place + "; Magento now uses only its own lock provider");
         say("in production mode, run: bin/magento setup:di:compile");
         return ExitCode.DONE.value();
+    }
+
+    /** Magento's module:disable only sets the entry to 0. */
+    private static void removeFromModuleList(Path list) throws IOException {
+        if (Files.isRegularFile(list)) {
+            // ISO 8859-1 preserves every byte.
+            String text = Files.readString(list, StandardCharsets.ISO_8859_1);
+            Path target = list.toRealPath();
+            Path draft = target.resolveSibling(target.getFileName() + ".indexer-coordinator");
+            Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+            Files.writeString(
+                    draft, text.replaceAll("\\s*'" + MODULE + "'\\s*=>\\s*0,?", ""), StandardCharsets.ISO_8859_1);
+            Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+        }
     }
 
     /** Files that another user owns, above all root, would break the shop later. */
     private static void check(Path directory, String what) throws CommandFailure, IOException {
         Path magento = directory.resolve("bin/magento");
         if (!Files.isRegularFile(magento)) {
-            throw new CommandFailure(ExitCode.USAGE, "there is no " + magento + ": name the folder of a Magento");
+            throw new CommandFailure(ExitCode.USAGE, magento + " does not exist; specify Magento's root directory");
         }
         if (!ThisUser.owns(magento)) {
             String owner = Files.getOwner(magento).getName();
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "Magento's files belong to " + owner + ", so nothing was done. Type: sudo -u " + owner
+                    "Magento's files belong to " + owner + ", so nothing was changed. Run: sudo -u " + owner
                             + " indexer-coordinator magento " + what + " " + directory);
         }
     }
@@ -130,7 +152,7 @@ final class MagentoCommand extends Subcommand {
                 .waitFor();
         if (code != 0) {
             throw new CommandFailure(
-                    ExitCode.RUN_FAILED, "bin/magento " + what + " " + MODULE + " has failed with exit code " + code);
+                    ExitCode.RUN_FAILED, "bin/magento " + what + " " + MODULE + " failed with exit code " + code);
         }
     }
 }

@@ -186,6 +186,7 @@ public record Configuration(
      * @param databaseUser as whom its commands use MySQL; empty: nobody can say
      * @param reindexes what {@code indexer:reindex} of an indexer runs always: the indexer itself, its dependents, and who shares an
      *     index with one of them
+     * @param views the view id of each declared indexer
      * @param watch the changelog poll interval; zero disables polling
      */
     public record MagentoSettings(
@@ -194,6 +195,7 @@ public record Configuration(
             String tablePrefix,
             String databaseUser,
             Map<String, List<String>> reindexes,
+            Map<String, String> views,
             Duration watch) {
         /** Settings without changelog polling. */
         public MagentoSettings(
@@ -202,7 +204,7 @@ public record Configuration(
                 String tablePrefix,
                 String databaseUser,
                 Map<String, List<String>> reindexes) {
-            this(root, discover, tablePrefix, databaseUser, reindexes, Duration.ZERO);
+            this(root, discover, tablePrefix, databaseUser, reindexes, Map.of(), Duration.ZERO);
         }
     }
 }

@@ -107,6 +107,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         Map<String, List<Variables.Target>> ofFound = new LinkedHashMap<>(known);
         ofFound.keySet().removeAll(written.keySet());
         variables.read(ofFound, environment);
+        magento.completeExtensionJob();
         Variables.warning(environment, known.keySet(), substitution.used()).ifPresent(warnings::add);
         return warnings;
     }

@@ -37,6 +37,9 @@ public record IndexerSettings(
     /** The word in a command that stands for a text of ours, with which {@code php} brings the views of Magento's indexers up to date. */
     public static final String UPDATE_VIEWS = "update-views.php";
 
+    /** The word in a command that stands for the script that runs extensions' jobs of Magento's index group. */
+    public static final String EXTENSION_JOBS = "extension-jobs.php";
+
     private static final String GROUP = "group.";
 
     /** A job with the default policy. */
@@ -120,6 +123,11 @@ public record IndexerSettings(
     /** Whether it brings the views of Magento's indexers up to date, and is none of these itself. */
     public boolean updatesViews() {
         return command.contains(UPDATE_VIEWS);
+    }
+
+    /** Whether it runs the jobs that extensions add to Magento's index group. */
+    public boolean runsExtensionJobs() {
+        return command.contains(EXTENSION_JOBS);
     }
 
     /** What a run holds: the indexer's name, then those of its groups. */

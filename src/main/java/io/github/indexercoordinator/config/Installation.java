@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param groups by the ids of its indexers, in its order, the group of those that may not run at the same time; empty where there
  *     is none, and altogether when nobody asked for indexers
  * @param reindexes by id, what a run of an indexer reindexes
+ * @param views the view id of each declared indexer
  * @param warnings for people
  */
 public record Installation(
@@ -26,7 +27,28 @@ public record Installation(
         List<String> command,
         Map<String, Optional<String>> groups,
         Map<String, List<String>> reindexes,
+        Map<String, String> views,
         List<String> warnings) {
+    /** The warning for an installation whose database is unknown and not configured either. */
+    public static final String NO_DATABASE =
+            "MySQL is not used, because app/etc/env.php does not name a complete database"
+                    + " (host, dbname, username and password under db/connection/default)."
+                    + " Run as the node's user with the environment variables that env.php reads,"
+                    + " or set mysql.uri (\"\" for no database)";
+
+    /** An installation whose views have the names of their indexers. */
+    public Installation(
+            Path settings,
+            Optional<Database> database,
+            String tablePrefix,
+            List<RedisUse> redis,
+            List<String> command,
+            Map<String, Optional<String>> groups,
+            Map<String, List<String>> reindexes,
+            List<String> warnings) {
+        this(settings, database, tablePrefix, redis, command, groups, reindexes, Map.of(), warnings);
+    }
+
     /**
      * Its MySQL.
      *

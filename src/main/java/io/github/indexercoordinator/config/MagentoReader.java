@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** The section {@code magento}: puts in what the installation says of itself wherever nobody wrote anything. */
 final class MagentoReader {
     private static final String INDEX_CRON = "index_cron";
+    private static final String EXTENSIONS = "index_cron_extensions";
 
     private final Values values;
     private final Document document;
@@ -45,17 +46,28 @@ final class MagentoReader {
                 indexCron();
             }
             fill(folder.resolve(root).normalize(), discover);
+            if (watches() && document.indexers().keySet().stream().noneMatch(this::updatesViews)) {
+                values.fault(Schema.MAGENTO_WATCH.path(), "requires magento.indexCron: true");
+            }
         } else {
             needRoot(Schema.MAGENTO_DISCOVER, discover);
             needRoot(Schema.MAGENTO_INDEX_CRON, indexCron);
-            needRoot(Schema.MAGENTO_WATCH, !values.get(Schema.MAGENTO_WATCH).isZero());
+            needRoot(Schema.MAGENTO_WATCH, watches());
         }
         return warnings;
     }
 
+    private boolean watches() {
+        return !values.get(Schema.MAGENTO_WATCH).isZero();
+    }
+
+    private boolean updatesViews(String job) {
+        return values.of(job, Schema.COMMAND, List.of()).contains(IndexerSettings.UPDATE_VIEWS);
+    }
+
     private void needRoot(Key<?> key, boolean wanted) {
         if (wanted) {
-            values.fault(key.path(), "has no effect without magento.root; write that too");
+            values.fault(key.path(), "has no effect without magento.root; set magento.root or remove this key");
         }
     }
 
@@ -77,9 +89,41 @@ final class MagentoReader {
             // Its runs are short, and changes should not wait for long where the server that takes them up has died.
             put(Schema.TTL_OF_INDEXER.of(INDEX_CRON), text(place, "30s"));
         }
-        if (!values.of(INDEX_CRON, Schema.COMMAND, List.of()).contains(IndexerSettings.UPDATE_VIEWS)) {
-            warnings.add("indexers." + INDEX_CRON + ".command is stronger than magento.indexCron, so changes still wait"
+        if (!updatesViews(INDEX_CRON)) {
+            warnings.add("indexers." + INDEX_CRON + ".command overrides magento.indexCron, so changes still wait"
                     + " for every reindex; remove the entry " + INDEX_CRON);
+            return;
+        }
+        if (watches() && !values.has(Schema.WHEN_BUSY.of(INDEX_CRON))) {
+            // A run that only updates views must not absorb the scheduled run, which does more.
+            document.found().add(Schema.WHEN_BUSY.of(INDEX_CRON));
+            put(Schema.WHEN_BUSY.of(INDEX_CRON), text(place, "queue"));
+        }
+        // It is left out of the configuration hash, which must match that of nodes that do not have this job.
+        if (document.indexers().putIfAbsent(EXTENSIONS, place) == null) {
+            document.found().add(EXTENSIONS);
+        }
+        put(Schema.GROUP.of(EXTENSIONS), text(place, IndexerReader.NONE));
+        put(Schema.WHEN_BUSY.of(EXTENSIONS), text(place, "queue"));
+    }
+
+    /** Gives the extension job the interpreter and environment of index_cron, once all overrides are known. */
+    void completeExtensionJob() {
+        if (!document.indexers().containsKey(EXTENSIONS) || !document.indexers().containsKey(INDEX_CRON)) {
+            return;
+        }
+        if (!updatesViews(INDEX_CRON)) {
+            // An environment variable has replaced the command.
+            document.indexers().remove(EXTENSIONS);
+            return;
+        }
+        List<String> command = values.of(INDEX_CRON, Schema.COMMAND, List.of()).stream()
+                .map(word -> word.equals(IndexerSettings.UPDATE_VIEWS) ? IndexerSettings.EXTENSION_JOBS : word)
+                .toList();
+        put(Schema.COMMAND.of(EXTENSIONS), new Given.Items(values.place(Schema.COMMAND.of(INDEX_CRON)), command));
+        for (Key<?> key : List.of(Schema.DIRECTORY_OF_INDEXER, Schema.ENVIRONMENT, Schema.NODES)) {
+            Optional.ofNullable(document.values().get(key.of(INDEX_CRON)))
+                    .ifPresent(value -> put(key.of(EXTENSIONS), value));
         }
     }
 
@@ -95,6 +139,7 @@ final class MagentoReader {
                     found.tablePrefix(),
                     found.database().map(Installation.Database::user).orElse(""),
                     found.reindexes(),
+                    found.views(),
                     values.get(Schema.MAGENTO_WATCH)));
         } catch (InstallationException e) {
             values.fault(Schema.MAGENTO_ROOT.path(), String.valueOf(e.getMessage()));
@@ -104,6 +149,9 @@ final class MagentoReader {
     private void fill(Path root, Installation found) {
         Place place = Place.file(found.settings());
         found.database().ifPresent(database -> database(database, place));
+        if (!values.has(Schema.MYSQL_URI.path())) {
+            warnings.add(Installation.NO_DATABASE);
+        }
         if (!found.tablePrefix().isEmpty() && !values.get(Schema.MYSQL_URI).isEmpty()) {
             put(Schema.MYSQL_TABLE.path(), text(place, found.tablePrefix() + Schema.MYSQL_TABLE.standard()));
         }
@@ -155,7 +203,8 @@ final class MagentoReader {
     private void indexers(Map<String, Optional<String>> groups, Place place) {
         if (!groups.isEmpty()) {
             document.indexers().keySet().stream()
-                    .filter(id -> !groups.containsKey(id) && !values.has(Schema.COMMAND.of(id)))
+                    .filter(id ->
+                            !groups.containsKey(id) && !id.equals(EXTENSIONS) && !values.has(Schema.COMMAND.of(id)))
                     .forEach(id ->
                             warnings.add("indexers." + id + ": Magento has no such indexer, so its run would fail;"
                                     + " remove it, or give it a command of its own"));
@@ -217,11 +266,10 @@ final class MagentoReader {
             String kept = "redis.uris: Magento keeps its " + use.what() + " in database " + use.database() + " of "
                     + use.host() + ":" + use.port();
             return database(ours) == use.database()
-                    ? kept
-                            + ", where the locks are too: what empties it, such as cache:flush, lets two runs overlap; name a"
-                            + " database of its own, better a server of its own"
-                    : kept + ", the server of the locks: it must not evict them when memory runs short, so its"
-                            + " maxmemory-policy must be noeviction (see \"doctor\")";
+                    ? kept + ", which also holds the locks. cache:flush deletes them and lets runs overlap;"
+                            + " use a separate database or, preferably, a separate server"
+                    : kept + ", the server that holds the locks. To keep it from evicting them,"
+                            + " set maxmemory-policy to noeviction (see \"doctor\")";
         }
 
         private static int database(ServerUri ours) {

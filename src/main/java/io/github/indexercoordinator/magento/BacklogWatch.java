@@ -2,11 +2,14 @@ package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.magento.ViewBacklog.Fault;
 import io.github.indexercoordinator.time.Timers;
+import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,25 +22,24 @@ public final class BacklogWatch {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogWatch.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMinutes(1);
 
-    private final Backlogs backlogs;
-    private final Set<String> indexers;
+    private final Supplier<Future<Map<String, ViewBacklog>>> backlogs;
     private final Timers timers;
     /** At how many looks in a row a fault was there. */
-    private final Map<String, Integer> seen = new HashMap<>();
+    private final Map<String, Integer> seen = new ConcurrentHashMap<>();
 
     private volatile Map<String, ViewBacklog> latest = Map.of();
     private Timers.@Nullable Timer next;
     private boolean closed;
 
-    public BacklogWatch(Backlogs backlogs, Set<String> indexers, Timers timers) {
+    public BacklogWatch(Supplier<Future<Map<String, ViewBacklog>>> backlogs, Timers timers) {
         this.backlogs = backlogs;
-        this.indexers = Set.copyOf(indexers);
+
         this.timers = timers;
     }
 
     /** Looks now, and from then on. */
     public void start() {
-        backlogs.of(indexers).onComplete(looked -> {
+        backlogs.get().onComplete(looked -> {
             if (looked.succeeded()) {
                 latest = Map.copyOf(looked.result());
                 latest.forEach(this::tell);
@@ -66,7 +68,7 @@ public final class BacklogWatch {
                 LOG.atInfo()
                         .addKeyValue("indexer", indexer)
                         .addKeyValue("fault", fault.label())
-                        .log("its view is well again");
+                        .log("the view has recovered");
             }
         }
     }
@@ -74,6 +76,15 @@ public final class BacklogWatch {
     /** What is known of an indexer's backlog; empty when it is not on schedule, or nobody can say. */
     public Optional<ViewBacklog> of(String indexer) {
         return Optional.ofNullable(latest.get(indexer));
+    }
+
+    /** The changelog faults that have lasted long enough to report. {@link ShopHealth} reports stale states. */
+    public List<ShopFault> problems() {
+        List<ShopFault> problems = new ArrayList<>();
+        latest.forEach((indexer, backlog) -> backlog.faults().stream()
+                .filter(fault -> fault != Fault.WORKING_ALONE && seen.getOrDefault(indexer + fault, 0) >= fault.looks())
+                .forEach(fault -> problems.add(ShopHealth.stuck(indexer, fault))));
+        return problems;
     }
 
     /** Looks no more. */

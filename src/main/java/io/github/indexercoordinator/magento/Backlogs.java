@@ -9,47 +9,59 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 
 /**
  * Looks into Magento's changelogs. One short question for all views, then one for each that is on schedule, one after the other; no more
  * than {@value #MOST} rows of a changelog are counted.
  *
- * @param held whether anybody holds the lock of an indexer or of one of its groups
+ * @param held whether a run in progress accounts for a state of an indexer or of its view
  */
-public record Backlogs(ShopDatabase database, Function<String, Future<Boolean>> held) {
+public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, Future<Boolean>> held) {
     private static final int MOST = 100_000;
     private static final Pattern TABLE_PART = Pattern.compile("[A-Za-z0-9_]{1,60}");
 
-    /** A view that is brought up to date; one whose indexer is built in full. */
-    private static final Set<String> MARKS = Set.of("working", "suspended");
-
-    /** Views that do not have their indexer's name. */
-    private static final Map<String, String> VIEWS =
-            Map.of("customer_grid", "customer_dummy", "design_config_grid", "design_config_dummy");
-
-    /** What the view of an indexer is called. */
-    static String viewOf(String indexer) {
-        return VIEWS.getOrDefault(indexer, indexer);
-    }
-
     /** A row of {@code mview_state}. */
-    private record View(String indexer, String id, boolean marked, long version) {}
+    private record View(String indexer, String id, IndexerState state, long version) {}
 
     /** The backlogs of those of these indexers that are on schedule. Fails when there is no answer. */
     public Future<Map<String, ViewBacklog>> of(Set<String> indexers) {
         Map<String, ViewBacklog> found = new LinkedHashMap<>();
-        return views(indexers).compose(views -> each(views, 0, found)).map(done -> found);
+        return views(indexers)
+                .compose(views -> each(views, 0, found))
+                .compose(done -> new StatesInDatabase(database).readIndexers(indexers))
+                .compose(states -> addAbandoned(states, found));
+    }
+
+    /** Magento refuses to rebuild an indexer that is marked as working, whether or not it is on schedule. */
+    private Future<Map<String, ViewBacklog>> addAbandoned(
+            Map<String, IndexerState> states, Map<String, ViewBacklog> found) {
+        Map<String, Future<Boolean>> explained = new LinkedHashMap<>();
+        states.forEach((indexer, state) -> {
+            if (state.working()) {
+                explained.put(indexer, held.apply(indexer, state));
+            }
+        });
+        return Future.join(List.copyOf(explained.values())).transform(done -> {
+            explained.forEach((indexer, answer) -> {
+                if (answer.succeeded() && !answer.result()) {
+                    found.put(
+                            indexer,
+                            found.getOrDefault(indexer, ViewBacklog.NONE).with(Fault.WORKING_ALONE));
+                }
+            });
+            return Future.succeededFuture(found);
+        });
     }
 
     private Future<List<View>> views(Set<String> indexers) {
         Map<String, String> ids = new LinkedHashMap<>();
         indexers.stream()
                 .filter(indexer -> TABLE_PART.matcher(indexer).matches())
-                .forEach(indexer -> ids.put(viewOf(indexer), indexer));
-        return database.ask("SELECT view_id, status, version_id FROM " + database.table("mview_state")
-                        + " WHERE mode = 'enabled'")
+                .forEach(indexer -> ids.put(database.viewOf(indexer), indexer));
+        return database.ask("SELECT view_id, status, version_id, COALESCE(CAST(updated AS CHAR), '') AS updated FROM "
+                        + database.table("mview_state") + " WHERE mode = 'enabled'")
                 .map(rows -> {
                     List<View> views = new ArrayList<>();
                     for (Row row : rows) {
@@ -59,7 +71,7 @@ public record Backlogs(ShopDatabase database, Function<String, Future<Boolean>> 
                             views.add(new View(
                                     indexer,
                                     row.getString("view_id"),
-                                    MARKS.contains(row.getString("status")),
+                                    new IndexerState(String.valueOf(row.getValue("status")), row.getString("updated")),
                                     version == null ? 0 : version.longValue()));
                         }
                     }
@@ -79,8 +91,9 @@ public record Backlogs(ShopDatabase database, Function<String, Future<Boolean>> 
     }
 
     private Future<ViewBacklog> backlog(View view) {
-        Future<Boolean> alone =
-                view.marked() ? held.apply(view.indexer()).map(held -> !held) : Future.succeededFuture(false);
+        Future<Boolean> alone = view.state().blocksUpdates()
+                ? held.apply(view.indexer(), view.state()).map(held -> !held)
+                : Future.succeededFuture(false);
         Future<RowSet<Row>> counted = database.ask(question(view));
         return Future.all(counted, alone).map(both -> {
             Row row = counted.result().iterator().next();

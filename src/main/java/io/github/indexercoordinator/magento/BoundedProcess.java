@@ -60,14 +60,14 @@ final class BoundedProcess {
         CompletableFuture<byte[]> printed = CompletableFuture.supplyAsync(() -> read(process.getInputStream()));
         try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(name + " did not end within " + limit.toSeconds() + " s");
+                throw new IOException(name + " did not finish within " + limit.toSeconds() + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException(name + " was not waited for", e);
+            throw new IOException(name + " was interrupted", e);
         }
         if (process.exitValue() != 0) {
-            throw new IOException(name + " ended with exit code " + process.exitValue());
+            throw new IOException(name + " failed with exit code " + process.exitValue());
         }
         // A child may have kept the pipe; what it prints later is not awaited.
         byte[] bytes =

@@ -40,7 +40,7 @@ final class DeclaredIndexers {
         PhpArray settings = files.plain(list);
         Map<String, String> modules = settings.below("modules");
         if (modules.isEmpty() || !settings.whole()) {
-            throw new IOException(list + " has no list of modules that could be read");
+            throw new IOException(list + " has no readable module list");
         }
         return modules;
     }
@@ -53,7 +53,7 @@ final class DeclaredIndexers {
                 }
             }
         } catch (IOException e) {
-            warnings.add(e.getMessage() + "; what this module declares of its indexers is not known");
+            warnings.add(e.getMessage() + "; this module's indexer declarations are ignored");
         }
     }
 
@@ -73,6 +73,11 @@ final class DeclaredIndexers {
                 .flatMap(all -> XmlFile.children(all, "indexer").stream())
                 .map(one -> one.getAttribute("id"))
                 .toList();
-        graph.declare(indexer.getAttribute("id"), shared, needed);
+        String id = indexer.getAttribute("id");
+        String view = indexer.getAttribute("view_id");
+        graph.declare(id, shared, needed);
+        if (ShopDatabase.isName(id) && ShopDatabase.isName(view)) {
+            graph.declareView(id, view);
+        }
     }
 }

@@ -48,10 +48,9 @@ final class EnvPhp {
     private void warnOfSkipped(String path) {
         // Others than these are of no use to us.
         if (!path.contains("driver_options") && !path.endsWith("/initStatements")) {
-            warnings.add(
-                    "app/etc/env.php: " + path
-                            + " would have to be worked out by PHP, which is not here or may not be asked; write mysql.uri,"
-                            + " mysql.password and mysql.table, or put php on the PATH and run as the owner of Magento's files");
+            warnings.add("app/etc/env.php: " + path
+                    + " needs PHP to evaluate it; put php on the PATH and run as the owner of"
+                    + " Magento's files, or set mysql.uri, mysql.password and mysql.table");
         }
     }
 
@@ -159,7 +158,7 @@ final class EnvPhp {
         String name = variable.group(1);
         if (variable.group(2) == null && !environment.containsKey(name)) {
             warnings.add("app/etc/env.php: the variable " + name
-                    + " is not set; of root's variables only those are taken that begin with MAGENTO_");
+                    + " is not set; for root, only variables that start with MAGENTO_ are used");
         }
         return environment.getOrDefault(name, Objects.requireNonNullElse(variable.group(2), ""));
     }

@@ -34,6 +34,17 @@ final class IndexerGraph {
     private final Map<String, Set<String>> needs = new TreeMap<>();
     private final Map<String, String> sharedIndexes = new TreeMap<>();
 
+    private final Map<String, String> views = new TreeMap<>();
+
+    void declareView(String id, String view) {
+        views.put(id, view);
+    }
+
+    /** The view id of each indexer. */
+    Map<String, String> views() {
+        return views;
+    }
+
     /** Adds what a module declares of an indexer; later ones add to it. */
     void declare(String id, Optional<String> sharedIndex, Collection<String> needed) {
         needs.computeIfAbsent(id, it -> new TreeSet<>()).addAll(needed);

@@ -10,25 +10,35 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the indexers of an installation and their groups. Magento itself is asked only when its modules declare something else than
- * when it was asked last; when it does not respond, what it said then holds, and without that what the modules declare.
+ * Finds the indexers of an installation and their groups. Magento's answer is cached, because asking takes a second or
+ * more. If Magento does not answer, the cached list is used, or else the modules' declarations.
  *
  * @param folder where the last answer is kept
  * @param asRoot whether this is root, who starts nothing of an installation and keeps nothing for it
  * @param insists whether nothing will do but Magento's own answer
+ * @param mentioned words from the command line, which may name an indexer that a setting has just enabled
  * @param warnings gets what people should know of the search
  */
-record IndexerSearch(BoundedProcess process, Path folder, boolean asRoot, boolean insists, List<String> warnings) {
+record IndexerSearch(
+        BoundedProcess process,
+        Path folder,
+        boolean asRoot,
+        boolean insists,
+        Set<String> mentioned,
+        List<String> warnings) {
+    private static final Duration CACHE_LIFETIME = Duration.ofHours(1);
     private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.-]{1,64}) +(\\S.*)");
 
     /**
@@ -41,9 +51,8 @@ record IndexerSearch(BoundedProcess process, Path folder, boolean asRoot, boolea
         Map<String, Optional<String>> found = new LinkedHashMap<>();
         for (String id : ids(root, program, graph)) {
             if (!graph.ids().contains(id)) {
-                warnings.add(
-                        "magento.discover: Magento has an indexer " + id + " that no etc/indexer.xml was found for;"
-                                + " it is put into the group " + IndexerGraph.CATALOG + ", to be safe");
+                warnings.add("magento.discover: no etc/indexer.xml declares the indexer " + id
+                        + "; it is added to the group " + IndexerGraph.CATALOG + " as a precaution");
                 groups.put(id, IndexerGraph.CATALOG);
             }
             found.put(id, Optional.ofNullable(groups.get(id)));
@@ -54,11 +63,11 @@ record IndexerSearch(BoundedProcess process, Path folder, boolean asRoot, boolea
     private List<String> ids(Path root, List<String> program, IndexerGraph graph) throws IOException {
         Path file = LastFound.file(folder, root);
         Optional<LastFound> last = LastFound.read(file);
-        if (last.filter(found -> found.declared().equals(graph.toString())).isPresent()) {
+        if (last.isPresent() && isCurrent(last.get(), file, graph)) {
             return last.get().ids();
         }
         if (asRoot) {
-            return withoutMagento("root does not start bin/magento, which others can write", last, graph);
+            return withoutMagento("root does not start bin/magento, because other users can modify it", last, graph);
         }
         try {
             List<String> ids = info(program, root);
@@ -72,9 +81,17 @@ record IndexerSearch(BoundedProcess process, Path folder, boolean asRoot, boolea
         }
     }
 
+    /** Store settings enable and disable indexers without changing any declaration. */
+    private boolean isCurrent(LastFound last, Path file, IndexerGraph graph) {
+        return !insists
+                && last.declared().equals(graph.toString())
+                && System.currentTimeMillis() - file.toFile().lastModified() < CACHE_LIFETIME.toMillis()
+                && mentioned.stream().filter(graph.ids()::contains).allMatch(last.ids()::contains);
+    }
+
     private List<String> withoutMagento(String why, Optional<LastFound> last, IndexerGraph graph) {
-        warnings.add("magento.discover: Magento did not say which indexers it has (" + why + "); "
-                + (last.isPresent() ? "those hold that it named last" : "those hold that its modules declare"));
+        warnings.add("magento.discover: cannot list Magento's indexers (" + why + "); "
+                + (last.isPresent() ? "using the cached list" : "using the modules' declarations"));
         return last.map(LastFound::ids).orElseGet(() -> List.copyOf(graph.ids()));
     }
 
@@ -95,7 +112,7 @@ record IndexerSearch(BoundedProcess process, Path folder, boolean asRoot, boolea
         command.add("indexer:info");
         List<String> ids = idsIn(process.ask(command, root));
         if (ids.isEmpty()) {
-            throw new IOException("indexer:info named no indexer");
+            throw new IOException("indexer:info listed no indexers");
         }
         return ids;
     }

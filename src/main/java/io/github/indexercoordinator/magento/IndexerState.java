@@ -15,6 +15,13 @@ import java.util.Optional;
 record IndexerState(String status, String updated) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
+    static final IndexerState UNKNOWN = new IndexerState("", "");
+
+    /** Whether Magento skips a view in this state. */
+    boolean blocksUpdates() {
+        return working() || status.equals("suspended");
+    }
+
     boolean working() {
         return status.equals("working");
     }

@@ -6,7 +6,6 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
-import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -19,24 +18,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks for the reindex of what Magento says needs one, in place of its cron. Every node looks, under the same id in the same minute. One
  * run reindexes all that is invalid in its groups, so of each group only the first is asked for, and none while somebody works there.
  */
-public final class InvalidWatch extends VerticleBase {
-    /** As often as Magento's cron. */
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
-
-    /** When the stores are connected. */
-    private static final Duration FIRST = Duration.ofSeconds(3);
-
+final class InvalidWatch {
     /** The source of its triggers: a run that has it reindexes whatever is invalid, and nothing else. */
     static final String SOURCE = "reindex-required";
 
-    private static final Logger LOG = LoggerFactory.getLogger(InvalidWatch.class);
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
 
     private final List<IndexerSettings> indexers;
@@ -53,16 +43,6 @@ public final class InvalidWatch extends VerticleBase {
      * @param locks how a lock stands, by its name
      * @param asked takes a trigger, and says what is decided on it
      */
-    public InvalidWatch(
-            Collection<IndexerSettings> indexers,
-            ShopDatabase database,
-            Function<String, Set<String>> related,
-            Function<String, Future<LockStatus>> locks,
-            Function<Trigger, Future<JsonObject>> asked,
-            InstantSource wallClock) {
-        this(indexers, new StatesInDatabase(database), related, locks, asked, wallClock);
-    }
-
     InvalidWatch(
             Collection<IndexerSettings> indexers,
             IndexerStates states,
@@ -70,11 +50,8 @@ public final class InvalidWatch extends VerticleBase {
             Function<String, Future<LockStatus>> locks,
             Function<Trigger, Future<JsonObject>> asked,
             InstantSource wallClock) {
-        this.indexers = indexers.stream()
-                .filter(indexer -> ReindexCommand.in(indexer.command())
-                        .filter(command -> command.ids().contains(indexer.id()))
-                        .isPresent())
-                .toList();
+        this.indexers =
+                indexers.stream().filter(InvalidWatch::rebuildsItsIndexer).toList();
         this.states = states;
         this.related = related;
         this.locks = locks;
@@ -82,21 +59,10 @@ public final class InvalidWatch extends VerticleBase {
         this.wallClock = wallClock;
     }
 
-    @Override
-    public Future<?> start() {
-        lookIn(FIRST);
-        return Future.succeededFuture();
-    }
-
-    private void lookIn(Duration delay) {
-        vertx.setTimer(
-                delay.toMillis(),
-                due -> look().onComplete(looked -> {
-                    if (looked.failed()) {
-                        LOG.debug("nobody can say now what must be reindexed", looked.cause());
-                    }
-                    lookIn(INTERVAL);
-                }));
+    static boolean rebuildsItsIndexer(IndexerSettings job) {
+        return ReindexCommand.in(job.command())
+                .filter(command -> command.ids().contains(job.id()))
+                .isPresent();
     }
 
     Future<?> look() {

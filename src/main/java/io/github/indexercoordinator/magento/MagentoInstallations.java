@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads installations on this host. */
 public final class MagentoInstallations implements Installations {
@@ -23,6 +24,7 @@ public final class MagentoInstallations implements Installations {
     private final Path stateFolder;
     private final boolean asRoot;
     private final boolean insists;
+    private final Set<String> mentioned;
 
     /**
      * A reader.
@@ -33,21 +35,32 @@ public final class MagentoInstallations implements Installations {
      * @param asRoot whether this is root, who executes nothing of an installation
      */
     public MagentoInstallations(Map<String, String> environment, String php, Path stateFolder, boolean asRoot) {
-        this(environment, php, stateFolder, asRoot, false);
+        this(environment, php, stateFolder, asRoot, false, Set.of());
     }
 
     private MagentoInstallations(
-            Map<String, String> environment, String php, Path stateFolder, boolean asRoot, boolean insists) {
+            Map<String, String> environment,
+            String php,
+            Path stateFolder,
+            boolean asRoot,
+            boolean insists,
+            Set<String> mentioned) {
         this.environment = Map.copyOf(environment);
         this.php = php;
         this.stateFolder = stateFolder;
         this.asRoot = asRoot;
         this.insists = insists;
+        this.mentioned = mentioned;
     }
 
     /** One that reads no installation whose indexers Magento does not name itself, as while its cache is cold. */
     public MagentoInstallations insisting() {
-        return new MagentoInstallations(environment, php, stateFolder, asRoot, true);
+        return new MagentoInstallations(environment, php, stateFolder, asRoot, true, mentioned);
+    }
+
+    /** A reader that bypasses its cache if a command line names a declared indexer that the cache lacks. */
+    public MagentoInstallations forArguments(List<String> arguments) {
+        return new MagentoInstallations(environment, php, stateFolder, asRoot, insists, Set.copyOf(arguments));
     }
 
     /** One for this process. */
@@ -65,8 +78,8 @@ public final class MagentoInstallations implements Installations {
         EnvPhp settings = new EnvPhp(settings(file, files), asRoot ? magentos(environment) : environment, warnings);
         Optional<Installation.Database> database = settings.database();
         if (database.isPresent() && settings.encrypted()) {
-            warnings.add("app/etc/env.php has TLS options for the database, which are not taken over;"
-                    + " write mysql.uri with mysqls://, and mysql.tls");
+            warnings.add("app/etc/env.php has TLS options for the database, which are not imported;"
+                    + " set mysql.uri to a mysqls:// address and configure mysql.tls");
         }
         Indexers indexers = indexers(root, discover, files, warnings);
         return new Installation(
@@ -77,6 +90,7 @@ public final class MagentoInstallations implements Installations {
                 program(root),
                 indexers.groups,
                 indexers.reindexes,
+                indexers.views,
                 // Evaluated last: reading the values above may add warnings, some of them twice.
                 warnings.stream().distinct().toList());
     }
@@ -90,8 +104,7 @@ public final class MagentoInstallations implements Installations {
 
     private PhpArray settings(Path file, PhpFiles files) throws InstallationException {
         if (!Files.isRegularFile(file)) {
-            throw new InstallationException(
-                    file + " does not exist; name the folder in which bin/magento and app/etc/env.php are");
+            throw new InstallationException(file + " does not exist; specify the directory that contains bin/magento");
         }
         if (!Files.isReadable(file)) {
             throw new InstallationException(
@@ -107,33 +120,36 @@ public final class MagentoInstallations implements Installations {
     private static PhpArray checked(Path file, PhpArray settings) throws InstallationException {
         if (!settings.whole()) {
             throw new InstallationException(
-                    file + " returns no array that can be read; is it whole? If PHP has to work it out,"
+                    file + " does not return a readable array. If it is complete and needs PHP to evaluate it,"
                             + " put php on the PATH and run as the owner of Magento's files");
         }
         return settings;
     }
 
-    private record Indexers(Map<String, Optional<String>> groups, Map<String, List<String>> reindexes) {}
+    private record Indexers(
+            Map<String, Optional<String>> groups, Map<String, List<String>> reindexes, Map<String, String> views) {}
 
     private Indexers indexers(Path root, boolean discover, PhpFiles files, List<String> warnings)
             throws InstallationException {
         try {
             IndexerGraph declared = DeclaredIndexers.of(root, files, warnings);
-            return new Indexers(discover ? found(root, declared, warnings) : Map.of(), reindexes(declared));
+            return new Indexers(
+                    discover ? found(root, declared, warnings) : Map.of(), reindexes(declared), declared.views());
         } catch (IOException e) {
             if (discover) {
                 throw new InstallationException(
-                        e.getMessage() + ", so no indexers can be found; write them, or mend it");
+                        e.getMessage() + ", so indexers cannot be discovered; fix this or list them under indexers");
             }
-            warnings.add("magento.root: " + e.getMessage() + ", so it is not known what a run reindexes");
-            return new Indexers(Map.of(), Map.of());
+            warnings.add("magento.root: " + e.getMessage() + ", so indexer dependencies and views are unknown");
+            return new Indexers(Map.of(), Map.of(), Map.of());
         }
     }
 
     private Map<String, Optional<String>> found(Path root, IndexerGraph graph, List<String> warnings)
             throws IOException {
         BoundedProcess process = new BoundedProcess(environment, Limits.MAGENTO_TIME);
-        return new IndexerSearch(process, stateFolder, asRoot, insists, warnings).find(root, program(root), graph);
+        return new IndexerSearch(process, stateFolder, asRoot, insists, mentioned, warnings)
+                .find(root, program(root), graph);
     }
 
     private static Map<String, List<String>> reindexes(IndexerGraph graph) {

@@ -1,47 +1,61 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.run.RunPlan;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunStart;
-import io.vertx.core.Future;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Plans for a node of a Magento shop: for its {@code indexer:reindex} what is known of it, for any other command its exit code.
+ * Chooses the plan for each run on a Magento node. Commands that it does not recognize are judged by their exit code.
  *
- * @param database where its tables are; empty: what its commands say must do
- * @param related the indexers that are built with one, or are excluded from running beside it
- * @param builds what Magento builds when it is to build an indexer
- * @param whenBehind by indexer, how many changes are too many to be taken up one by one
- * @param lastRuns of those of some indexers on which nobody works; never fails
+ * @param database empty if runs must be judged by their output alone
+ * @param reported called after a run that has refreshed the {@link ShopReport}
  */
 public record MagentoPlans(
+        Supplier<ShopJobs> jobs,
         Optional<ShopDatabase> database,
-        Function<String, Set<String>> related,
-        Function<String, List<String>> builds,
-        Map<String, Integer> whenBehind,
-        Function<Set<String>, Future<List<RunInfo>>> lastRuns,
+        Runnable reported,
         InstantSource clock,
         RandomGenerator random)
         implements RunPlans {
     @Override
     public RunPlan of(RunStart run, IndexerSettings settings) {
-        IndexerStates states =
-                database.<IndexerStates>map(StatesInDatabase::new).orElse(IndexerStates.UNKNOWN);
+        ShopJobs current = jobs.get();
+        IndexerStates states = database.<IndexerStates>map(
+                        shop -> new StatesInDatabase(shop.withViews(current.views())))
+                .orElse(IndexerStates.UNKNOWN);
         if (settings.updatesViews()) {
-            return new ViewsPlan(run, settings.command(), related.apply(settings.id()), whenBehind, states);
+            return new ViewsPlan(
+                    run, settings.command(), current.indexers(), current.backlogLimits(), states, reported);
+        }
+        if (settings.runsExtensionJobs()) {
+            return new ExtensionJobsPlan(settings.command());
         }
         return ReindexCommand.in(settings.command())
                 .<RunPlan>map(command -> new ReindexPlan(
-                        run, command, related.apply(settings.id()), builds, lastRuns, states, clock, random))
+                        run,
+                        command,
+                        current.related(settings.id()),
+                        current.configuration()::reindexes,
+                        current::lastRuns,
+                        states,
+                        cronInterpreter(run, settings, command, current),
+                        clock,
+                        random))
                 .orElseGet(() -> RunPlan.of(settings.command()));
+    }
+
+    /** The PHP command for a run that stands in for Magento's cron; empty if the configured command is used. */
+    private static Optional<List<String>> cronInterpreter(
+            RunStart run, IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
+        return jobs.indexCron()
+                .filter(cron -> run.run().info().source().equals(InvalidWatch.SOURCE) && PhpScript.canRunIn(settings))
+                .map(cron -> cron.command().subList(0, cron.command().indexOf(IndexerSettings.UPDATE_VIEWS)))
+                .flatMap(command::interpreter);
     }
 }

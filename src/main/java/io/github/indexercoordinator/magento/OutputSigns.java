@@ -19,23 +19,30 @@ final class OutputSigns {
         TABLE_MISSING,
         /** Something went wrong with an index. */
         FAULT,
+        /** {@code indexer:status} shows an indexer that is being built. */
+        PROCESSING,
         /** Cron is switched off in {@code env.php}. */
         CRON_DISABLED
     }
 
     private static final Map<Sign, Pattern> PATTERNS = Map.of(
-            Sign.SUCCESS, Pattern.compile("has been rebuilt successfully in \\d+:\\d\\d:\\d\\d"),
-            Sign.LOCKED, Pattern.compile("is locked by another reindex process|Could not acquire lock for index"),
+            Sign.SUCCESS,
+            Pattern.compile("has been rebuilt successfully in \\d+:\\d\\d:\\d\\d"),
+            Sign.LOCKED,
+            Pattern.compile("is locked by another reindex process|Could not acquire lock for index"),
             Sign.CONTENTION,
-                    Pattern.compile(
-                            "\\b1213\\b.*[Dd]eadlock|SQLSTATE\\[40001\\]|\\b1205\\b.*[Ll]ock wait timeout|Lock wait timeout exceeded"),
+            Pattern.compile(
+                    "\\b1213\\b.*[Dd]eadlock|SQLSTATE\\[40001\\]|\\b1205\\b.*[Ll]ock wait timeout|Lock wait timeout exceeded"),
             Sign.TABLE_MISSING,
-                    Pattern.compile("\\b1146\\b.*'[^']*_(replica|tmp|outdated)'"
-                            + "|Table \"[^\"]*_(replica|tmp|outdated)\" does not exist"),
-            Sign.CRON_DISABLED, Pattern.compile("^Cron is disabled"),
+            Pattern.compile("\\b1146\\b.*'[^']*_(replica|tmp|outdated)'"
+                    + "|Table \"[^\"]*_(replica|tmp|outdated)\" does not exist"),
+            Sign.PROCESSING,
+            Pattern.compile("\\| Processing +\\|"),
+            Sign.CRON_DISABLED,
+            Pattern.compile("^Cron is disabled"),
             Sign.FAULT,
-                    Pattern.compile("process error during indexation process|process unknown error|"
-                            + "is locked by another reindex process"));
+            Pattern.compile("process error during indexation process|process unknown error|"
+                    + "is locked by another reindex process"));
 
     private final Set<Sign> seen = EnumSet.noneOf(Sign.class);
 

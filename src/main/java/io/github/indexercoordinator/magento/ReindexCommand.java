@@ -20,6 +20,7 @@ record ReindexCommand(List<String> before, String name, List<String> options, Se
     private static final String REINDEX = "indexer:reindex";
     private static final String CRON = "cron:run";
     private static final Pattern INDEX_GROUP = Pattern.compile("--group[= ]index( |$)");
+    private static final Pattern PHP = Pattern.compile("php[^/]*$");
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
     /** Empty for any other command. */
@@ -55,6 +56,29 @@ record ReindexCommand(List<String> before, String name, List<String> options, Se
     boolean cronOfIndexers() {
         return name.equals(CRON)
                 && INDEX_GROUP.matcher(String.join(" ", options)).find();
+    }
+
+    /**
+     * The words that start PHP the way this command does; empty if it goes through an unknown wrapper.
+     *
+     * @param standard used if the command does not name an interpreter
+     */
+    Optional<List<String>> interpreter(List<String> standard) {
+        if (before.isEmpty() || !before.get(before.size() - 1).endsWith("bin/magento")) {
+            return Optional.empty();
+        }
+        List<String> words = new ArrayList<>(before.subList(0, before.size() - 1));
+        if (words.stream().noneMatch(PHP.asPredicate())) {
+            words.addAll(standard);
+        } else if (words.get(words.size() - 1).equals("-f")) {
+            words.remove(words.size() - 1);
+        }
+        return Optional.of(words);
+    }
+
+    /** The command that prints the status of the same indexers. */
+    List<String> status() {
+        return new ReindexCommand(before, "indexer:status", List.of(), ids).words();
     }
 
     List<String> words() {

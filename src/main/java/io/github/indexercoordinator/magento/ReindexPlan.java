@@ -38,6 +38,7 @@ final class ReindexPlan implements RunPlan {
     private final Function<String, List<String>> builds;
     private final Function<Set<String>, Future<List<RunInfo>>> lastRuns;
     private final IndexerStates states;
+    private final Optional<List<String>> cronInterpreter;
     private final InstantSource clock;
     private final RandomGenerator random;
 
@@ -46,6 +47,8 @@ final class ReindexPlan implements RunPlan {
     private volatile Map<String, IndexerState> before = Map.of();
     private volatile Instant begun = Instant.EPOCH;
     private volatile Tries tries = Tries.NONE;
+    private volatile boolean pollingStatus;
+    private volatile boolean restarted;
     private volatile List<String> repaired = List.of();
     /** What was invalid when it began, if it is there for that alone. */
     private volatile Optional<Set<String>> required = Optional.empty();
@@ -56,6 +59,7 @@ final class ReindexPlan implements RunPlan {
      * @param related indexers that are built with it, or are excluded from running beside it
      * @param builds what Magento builds when it is to build an indexer
      * @param lastRuns of those of some indexers on which nobody works; never fails
+     * @param cronInterpreter if present, Magento's cron job for invalid indexes runs with it instead of the command
      */
     ReindexPlan(
             RunStart run,
@@ -64,6 +68,7 @@ final class ReindexPlan implements RunPlan {
             Function<String, List<String>> builds,
             Function<Set<String>, Future<List<RunInfo>>> lastRuns,
             IndexerStates states,
+            Optional<List<String>> cronInterpreter,
             InstantSource clock,
             RandomGenerator random) {
         this.run = run;
@@ -72,6 +77,7 @@ final class ReindexPlan implements RunPlan {
         this.builds = builds;
         this.lastRuns = lastRuns;
         this.states = states;
+        this.cronInterpreter = cronInterpreter;
         this.clock = clock;
         this.random = random;
     }
@@ -119,7 +125,8 @@ final class ReindexPlan implements RunPlan {
     }
 
     private Future<Next> repair(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
-        if (required.isPresent()) {
+        // Magento decides what is invalid for its own job, which also completes interrupted purges.
+        if (required.isPresent() && cronInterpreter.isEmpty()) {
             if (required.get().isEmpty() && indexers.isEmpty()) {
                 return Future.succeededFuture(done(Verdict.SUCCEEDED, 0)); // another run has done it meanwhile
             }
@@ -132,8 +139,7 @@ final class ReindexPlan implements RunPlan {
         left.addAll(views.keySet());
         told(LOG.atWarn())
                 .addKeyValue("left", left)
-                .log(
-                        "an earlier run of ours has ended half-way and left these marked as being worked on; the marks are taken away");
+                .log("resetting indexers that an interrupted run left marked as working");
         return states.unmark(indexers, views)
                 .onSuccess(done -> {
                     repaired = List.copyOf(left);
@@ -141,7 +147,8 @@ final class ReindexPlan implements RunPlan {
                 })
                 .onFailure(cause -> told(LOG.atError())
                         .log(
-                                "the marks may stand yet: {}; without the right to UPDATE indexer_state and mview_state: bin/magento indexer:reset",
+                                "cannot reset the indexers: {}; grant UPDATE on indexer_state and mview_state,"
+                                        + " or run bin/magento indexer:reset",
                                 cause.getMessage()))
                 .transform(tried -> Future.succeededFuture(reindex(Duration.ZERO)));
     }
@@ -160,7 +167,12 @@ final class ReindexPlan implements RunPlan {
     private Next reindex(Duration delay) {
         signs = new OutputSigns();
         begun = clock.instant();
-        return new Next.Command(command.words(), delay);
+        List<String> words = pollingStatus ? command.status() : command.words();
+        return new Next.Command(
+                cronInterpreter
+                        .map(php -> PhpScript.REINDEX_INVALID.command(php, new TreeSet<>(related)))
+                        .orElse(words),
+                delay);
     }
 
     @Override
@@ -170,6 +182,13 @@ final class ReindexPlan implements RunPlan {
 
     @Override
     public Future<Next> ended(int exitCode) {
+        if (cronInterpreter.isPresent()) {
+            return cronJobEnded(exitCode);
+        }
+        if (pollingStatus) {
+            pollingStatus = signs.all().contains(OutputSigns.Sign.PROCESSING);
+            return Future.succeededFuture(pollingStatus ? next(Verdict.MAGENTO_LOCKED, 1) : reindex(Duration.ZERO));
+        }
         if (!command.telling()) {
             return (command.cronOfIndexers() ? states.cronSince(begun) : Future.succeededFuture(CronJobs.UNKNOWN))
                     .map(jobs -> {
@@ -188,7 +207,29 @@ final class ReindexPlan implements RunPlan {
             Set<String> unbuilt = Unbuilt.of(command.ids(), more, before, after);
             // Whatever comes next, what is built already is not built again.
             command = command.only(unbuilt);
+            // Magento would skip a busy indexer and rebuild its dependents on every attempt.
+            pollingStatus = unbuilt.stream()
+                    .anyMatch(id -> builds.apply(id).size() > 1
+                            && after.orElse(Map.of())
+                                    .getOrDefault(id, IndexerState.UNKNOWN)
+                                    .working());
             return next(Verdict.of(exitCode, signs.all(), unbuilt.isEmpty()), exitCode);
+        });
+    }
+
+    private Future<Next> cronJobEnded(int exitCode) {
+        if (exitCode == 0) {
+            return Future.succeededFuture(done(Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN), exitCode));
+        }
+        return states.of(related).map(after -> {
+            // If PHP died between marking an index valid and purging, no state would cause another run.
+            if (exitCode > 1
+                    && !restarted
+                    && after.orElse(Map.of()).values().stream().noneMatch(IndexerState::working)) {
+                restarted = true;
+                return reindex(Duration.ZERO);
+            }
+            return next(Verdict.of(exitCode, signs.all(), false), exitCode);
         });
     }
 
@@ -197,7 +238,7 @@ final class ReindexPlan implements RunPlan {
         Optional<Duration> again = tries.next(verdict, random.nextDouble());
         again.ifPresent(delay -> told(LOG.atInfo())
                 .addKeyValue("detail", verdict.detail().orElse(""))
-                .log("tried again in {} ms, under the same lock", delay.toMillis()));
+                .log("retrying in {} ms under the same lock", delay.toMillis()));
         return again.map(this::reindex).orElseGet(() -> done(verdict, exitCode));
     }
 
@@ -212,17 +253,16 @@ final class ReindexPlan implements RunPlan {
     private static Optional<String> advice(Verdict verdict) {
         return switch (verdict) {
             case NO_OP ->
-                Optional.of(
-                        "the command told a success, but Magento's tables show that not all was done;"
-                                + " somebody else may be at work, or have left the mark \"working\": bin/magento indexer:status");
+                Optional.of("the command reported success, but Magento skipped an index;"
+                        + " check for another reindex or a stale \"working\" state with bin/magento indexer:status");
             case MAGENTO_LOCKED ->
-                Optional.of("Magento says that somebody else is building it, for longer than is waited;"
-                        + " if nobody is, its mark was left behind: bin/magento indexer:reset, then indexer:reindex");
+                Optional.of("Magento reports that another process is building the index;"
+                        + " if none is, run bin/magento indexer:reset and trigger the job again");
             case NEEDS_REPAIR ->
-                Optional.of("a table that is built and swapped in is missing; no try goes well before it is"
-                        + " made again: bin/magento setup:upgrade, or CREATE TABLE ... LIKE the table that stands");
+                Optional.of("a replica or temporary index table is missing;"
+                        + " recreate it with bin/magento setup:upgrade or CREATE TABLE ... LIKE");
             case CRON_DISABLED ->
-                Optional.of("Magento's cron is switched off, so nothing was reindexed;"
+                Optional.of("Magento's cron is disabled, so nothing was reindexed;"
                         + " remove 'cron' => ['enabled' => 0] from app/etc/env.php");
             default -> Optional.empty();
         };

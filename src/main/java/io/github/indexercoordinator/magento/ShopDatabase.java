@@ -5,6 +5,7 @@ import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -14,9 +15,13 @@ import java.util.regex.Pattern;
  * @param reads asks a question; fails when there is no response within seconds
  * @param changes changes something; likewise
  * @param prefix stands before the names of all tables
+ * @param views the view id of each indexer
  */
 public record ShopDatabase(
-        Function<String, Future<RowSet<Row>>> reads, Function<String, Future<RowSet<Row>>> changes, String prefix) {
+        Function<String, Future<RowSet<Row>>> reads,
+        Function<String, Future<RowSet<Row>>> changes,
+        String prefix,
+        Map<String, String> views) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_$]*");
     /** Long enough for two rounds of Magento's cron on a slow server. */
     private static final Duration LATELY = Duration.ofMinutes(5);
@@ -24,8 +29,34 @@ public record ShopDatabase(
     /** @throws IllegalArgumentException if the prefix is none */
     public ShopDatabase {
         if (!NAME.matcher(prefix).matches()) {
-            throw new IllegalArgumentException("not a table prefix: letters, digits, _ and $ only");
+            throw new IllegalArgumentException("invalid table prefix: use only letters, digits, _ and $");
         }
+    }
+
+    /** A database in which each view has the name of its indexer. */
+    public ShopDatabase(
+            Function<String, Future<RowSet<Row>>> reads, Function<String, Future<RowSet<Row>>> changes, String prefix) {
+        this(reads, changes, prefix, Map.of());
+    }
+
+    ShopDatabase withViews(Map<String, String> declared) {
+        return new ShopDatabase(reads, changes, prefix, declared);
+    }
+
+    String viewOf(String indexer) {
+        return views.getOrDefault(indexer, indexer);
+    }
+
+    String indexerOf(String view) {
+        return views.keySet().stream()
+                .filter(indexer -> viewOf(indexer).equals(view))
+                .findFirst()
+                .orElse(view);
+    }
+
+    /** Whether a name is safe to use in a statement. */
+    static boolean isName(String name) {
+        return !name.isEmpty() && NAME.matcher(name).matches();
     }
 
     Future<RowSet<Row>> ask(String sql) {
@@ -44,7 +75,7 @@ public record ShopDatabase(
     /** A table's name as a statement needs it. */
     String table(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("not a table of Magento's: " + name);
+            throw new IllegalArgumentException("invalid Magento table name: " + name);
         }
         return "`" + prefix + name + "`";
     }

@@ -35,26 +35,33 @@ record StatesInDatabase(ShopDatabase database) implements IndexerStates {
 
     @Override
     public Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {
-        return read(Table.INDEXERS, indexers).map(Optional::of).otherwise(silent -> {
-            LOG.warn("indexer_state cannot be read, so what commands say is believed: {}", silent.getMessage());
+        return readIndexers(indexers).map(Optional::of).otherwise(silent -> {
+            LOG.warn("cannot read indexer_state; runs are judged by their output: {}", silent.getMessage());
             return Optional.empty();
         });
     }
 
     @Override
     public Future<Map<String, IndexerState>> ofViews(Set<String> indexers) {
+        return readViews(indexers).otherwise(cause -> {
+            LOG.warn("cannot read mview_state: {}", cause.getMessage());
+            return Map.of();
+        });
+    }
+
+    Future<Map<String, IndexerState>> readIndexers(Set<String> indexers) {
+        return read(Table.INDEXERS, indexers);
+    }
+
+    /** The states of the views, by indexer. */
+    Future<Map<String, IndexerState>> readViews(Set<String> indexers) {
         Map<String, String> owners = new LinkedHashMap<>();
-        indexers.forEach(indexer -> owners.put(Backlogs.viewOf(indexer), indexer));
-        return read(Table.VIEWS, owners.keySet())
-                .map(views -> {
-                    Map<String, IndexerState> states = new HashMap<>();
-                    views.forEach((view, state) -> states.put(owners.getOrDefault(view, view), state));
-                    return states;
-                })
-                .otherwise(silent -> {
-                    LOG.warn("mview_state cannot be read: {}", silent.getMessage());
-                    return Map.of();
-                });
+        indexers.forEach(indexer -> owners.put(database.viewOf(indexer), indexer));
+        return read(Table.VIEWS, owners.keySet()).map(views -> {
+            Map<String, IndexerState> states = new HashMap<>();
+            views.forEach((view, state) -> states.put(owners.getOrDefault(view, view), state));
+            return states;
+        });
     }
 
     private Future<Map<String, IndexerState>> read(Table table, Set<String> ids) {
@@ -96,8 +103,7 @@ record StatesInDatabase(ShopDatabase database) implements IndexerStates {
                             row.getLong("begun"), row.getLong("due"), row.getLong("failed") > 0, text(row, "error"));
                 })
                 .otherwise(silent -> {
-                    LOG.warn(
-                            "cron_schedule cannot be read, so what cron:run says is believed: {}", silent.getMessage());
+                    LOG.warn("cannot read cron_schedule; cron:run is judged by its exit code: {}", silent.getMessage());
                     return CronJobs.UNKNOWN;
                 });
     }
@@ -105,7 +111,7 @@ record StatesInDatabase(ShopDatabase database) implements IndexerStates {
     @Override
     public Future<Void> unmark(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
         Map<String, IndexerState> byView = new LinkedHashMap<>();
-        views.forEach((indexer, state) -> byView.put(Backlogs.viewOf(indexer), state));
+        views.forEach((indexer, state) -> byView.put(database.viewOf(indexer), state));
         return unmark(Table.INDEXERS, indexers)
                 .compose(done -> resumeViews(indexers.keySet()))
                 .compose(done -> unmark(Table.VIEWS, byView));
@@ -117,7 +123,7 @@ record StatesInDatabase(ShopDatabase database) implements IndexerStates {
             return Future.succeededFuture();
         }
         String views = indexers.stream()
-                .map(indexer -> "'" + Backlogs.viewOf(indexer) + "'")
+                .map(indexer -> "'" + database.viewOf(indexer) + "'")
                 .collect(Collectors.joining(", "));
         return database.change("UPDATE %s SET status = 'idle' WHERE status = 'suspended' AND view_id IN (%s)"
                         .formatted(database.table("mview_state"), views))

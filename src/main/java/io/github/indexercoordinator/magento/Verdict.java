@@ -20,6 +20,8 @@ enum Verdict {
     NEEDS_REPAIR,
     /** A job of Magento's cron has failed, whatever its command says. */
     JOB_FAILED,
+    /** The views were updated, but invalid indexes cannot be found without Magento's database. */
+    NO_DATABASE,
     /** Magento's cron is switched off. */
     CRON_DISABLED;
 

@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * What an indexer on schedule has yet to do, as its changelog says.
@@ -13,8 +14,17 @@ import java.util.Locale;
  * @param faults what keeps it from ever doing them
  */
 public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
+    static final ViewBacklog NONE = new ViewBacklog(0, false, List.of());
+
     public ViewBacklog {
         faults = List.copyOf(faults);
+    }
+
+    ViewBacklog with(Fault fault) {
+        return new ViewBacklog(
+                changes,
+                more,
+                Stream.concat(faults.stream(), Stream.of(fault)).distinct().toList());
     }
 
     /** A view that will not be brought up to date by itself. */
@@ -22,25 +32,35 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
         /** The view's version is ahead of the changelog, so what changes now is passed over. */
         VERSION_AHEAD(
                 1,
-                "its mview_state.version_id is ahead of its changelog: changes are passed over;"
-                        + " reindex it in full, which sets the version anew"),
+                "mview_state.version_id is ahead of the changelog, so changes are skipped",
+                "Run a full reindex of INDEXER to reset the version."),
         /** There are more changes than are counted. Once, that is a large import. */
         FAR_BEHIND(
                 10,
-                "more changes wait than are counted: they come faster than its view is brought up to date, or nobody does that;"
-                        + " reindex it in full, and see whenBehind"),
+                "changes arrive faster than the view is updated",
+                "Check that index_cron runs. Run a full reindex of INDEXER, and consider whenBehind."),
         /** The view is marked as being worked on, and nobody who takes our locks works on it. What our runs leave they mend within two looks. */
         WORKING_ALONE(
                 3,
-                "its view is marked \"working\" or \"suspended\", and none of our runs works on it: cron passes it over;"
-                        + " if nobody else does, reindex it in full, which takes the mark away");
+                "the indexer or its view is marked as busy, but no run holds its lock, so Magento skips it",
+                "If no other process is indexing, run bin/magento indexer:reset INDEXER, then reindex it.");
 
         private final int looks;
-        private final String advice;
+        private final String meaning;
+        private final String remedy;
 
-        Fault(int looks, String advice) {
+        Fault(int looks, String meaning, String remedy) {
             this.looks = looks;
-            this.advice = advice;
+            this.meaning = meaning;
+            this.remedy = remedy;
+        }
+
+        String meaning() {
+            return meaning;
+        }
+
+        String remedy(String indexer) {
+            return remedy.replace("INDEXER", indexer);
         }
 
         /** At how many looks in a row, a minute apart, it is worth telling. */
@@ -50,7 +70,7 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
 
         /** What it means and what to do. */
         public String advice() {
-            return advice;
+            return meaning + ". " + remedy;
         }
 
         /** The name in JSON, {@code version-ahead}. */

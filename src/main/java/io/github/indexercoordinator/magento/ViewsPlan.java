@@ -1,8 +1,6 @@
 package io.github.indexercoordinator.magento;
 
-import static io.github.indexercoordinator.config.IndexerSettings.UPDATE_VIEWS;
-
-import io.github.indexercoordinator.config.JarText;
+import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.run.RunPlan;
 import io.github.indexercoordinator.run.RunResult;
 import io.github.indexercoordinator.run.RunStart;
@@ -23,8 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ViewsPlan implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsPlan.class);
-    /** The file without its first line, {@code <?php}, which {@code php -r} does not take. */
-    private static final String TEXT = JarText.read("/magento/" + UPDATE_VIEWS).split("\n", 2)[1];
 
     private final RunStart run;
     private final List<String> words;
@@ -33,6 +29,8 @@ final class ViewsPlan implements RunPlan {
     private final IndexerStates states;
     private final OutputSigns signs = new OutputSigns();
     private final Set<String> repaired = new ConcurrentSkipListSet<>();
+    private final Runnable reported;
+    private final boolean viewsOnly;
     private boolean again;
 
     /**
@@ -46,12 +44,15 @@ final class ViewsPlan implements RunPlan {
             List<String> words,
             Set<String> indexers,
             Map<String, Integer> whenBehind,
-            IndexerStates states) {
+            IndexerStates states,
+            Runnable reported) {
         this.run = run;
         this.words = List.copyOf(words);
         this.whenBehind = new TreeMap<>(whenBehind);
         this.indexers = Set.copyOf(indexers);
         this.states = states;
+        this.reported = reported;
+        viewsOnly = run.run().info().source().equals(FrequentRuns.SOURCE);
     }
 
     @Override
@@ -79,15 +80,15 @@ final class ViewsPlan implements RunPlan {
                         .addKeyValue("run", run.id())
                         .addKeyValue("left", left.keySet())
                         .log(
-                                "an earlier run has left these views marked as being worked on, and the marks cannot be taken away: {}",
+                                "cannot reset views that an interrupted run left marked as working: {}",
                                 cause.getMessage()))
                 .otherwiseEmpty();
     }
 
     private List<String> command() {
-        List<String> command = new ArrayList<>();
-        for (String word : words) {
-            command.addAll(word.equals(UPDATE_VIEWS) ? List.of("-r", TEXT, "--") : List.of(word));
+        List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.expand(words));
+        if (viewsOnly) {
+            command.add("--views-only");
         }
         whenBehind.forEach((indexer, changes) -> command.add(indexer + "=" + changes));
         return command;
@@ -105,6 +106,12 @@ final class ViewsPlan implements RunPlan {
             return next(new LeftBehind(true, run.before().info()));
         }
         Verdict verdict = Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN);
+        if (verdict == Verdict.SUCCEEDED && states.equals(IndexerStates.UNKNOWN)) {
+            verdict = Verdict.NO_DATABASE;
+        }
+        if (!viewsOnly) {
+            reported.run();
+        }
         return Future.succeededFuture(new Next.Done(
                 new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.copyOf(repaired))));
     }

@@ -30,7 +30,7 @@ final class XmlFile {
                     .parse(new ByteArrayInputStream(StrangersFile.bytes(file)))
                     .getDocumentElement();
         } catch (SAXException e) {
-            throw new IOException(file + " is not XML as Magento's: " + e.getMessage(), e);
+            throw new IOException(file + " is not valid Magento XML: " + e.getMessage(), e);
         } catch (ParserConfigurationException e) {
             throw new IllegalStateException("every JVM has this parser", e);
         }

@@ -1,134 +1,127 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.lock.LockOperations;
-import io.github.indexercoordinator.lock.LockStatus;
-import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.fleet.LocalProblems;
+import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.magento.BacklogWatch;
-import io.github.indexercoordinator.magento.InvalidWatch;
+import io.github.indexercoordinator.magento.ChangelogWatch;
 import io.github.indexercoordinator.magento.MagentoPlans;
-import io.github.indexercoordinator.magento.ShopDatabase;
+import io.github.indexercoordinator.magento.ShopFault;
+import io.github.indexercoordinator.magento.ShopJobs;
+import io.github.indexercoordinator.magento.ShopMonitor;
 import io.github.indexercoordinator.magento.ViewBacklog;
+import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.ParsedTriggers;
+import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerIntake;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** What a node does for a Magento shop beyond running commands: nothing where none is configured. */
+/** Wires the Magento integration into a node. Does nothing without {@code magento.root}. */
 final class MagentoSide {
-    private final Configuration configuration;
-    private final Optional<ShopDatabase> database;
-    private final Optional<BacklogWatch> watch;
+    private final Vertx vertx;
+    private final LiveConfiguration live;
+    private final Servers servers;
+    private final InstantSource clock;
+    private final Optional<BacklogWatch> backlogs;
 
-    MagentoSide(Vertx vertx, Configuration configuration, Servers servers) {
-        this.configuration = configuration;
-        database = servers.shop();
-        watch = servers.backlogs()
-                .map(looks -> new BacklogWatch(looks, configuration.indexers().keySet(), new VertxTimers(vertx)));
+    MagentoSide(Vertx vertx, LiveConfiguration live, Servers servers, InstantSource clock) {
+        this.vertx = vertx;
+        this.live = live;
+        this.servers = servers;
+        this.clock = clock;
+        backlogs = servers.shop()
+                .map(shop -> new BacklogWatch(
+                        () -> jobs().backlogs(shop).of(live.jobs().keySet()), new VertxTimers(vertx)));
     }
 
-    /** Begins to look at the backlogs. */
+    private ShopJobs jobs() {
+        return new ShopJobs(live.current(), servers.operations()::status);
+    }
+
     void start() {
-        watch.ifPresent(BacklogWatch::start);
+        backlogs.ifPresent(BacklogWatch::start);
     }
 
-    /** For a gauge of each indexer: how many changes it is behind; not a number where nobody can say. */
-    Map<String, Supplier<Number>> backlogs() {
-        return watch.map(looks -> configuration.indexers().keySet().stream()
-                        .collect(Collectors.<String, String, Supplier<Number>>toMap(
-                                indexer -> indexer,
-                                indexer -> () -> looks.of(indexer)
+    /** Registers a backlog gauge for each job, now and after each reload. An unknown backlog is NaN. */
+    void showBacklogs(NodeMetrics metrics) {
+        backlogs.ifPresent(watch -> {
+            Set<String> shown = new HashSet<>();
+            Consumer<Configuration> register = configuration -> {
+                shown.retainAll(configuration.indexers().keySet());
+                for (String job : configuration.indexers().keySet()) {
+                    if (shown.add(job)) {
+                        metrics.showBacklog(
+                                job,
+                                () -> watch.of(job)
                                         .map(backlog -> (double) backlog.changes())
-                                        .orElse(Double.NaN))))
-                .orElse(Map.of());
+                                        .orElse(Double.NaN));
+                    }
+                }
+            };
+            register.accept(live.current());
+            live.onChange(register);
+        });
     }
 
-    /** What {@code backlog} fields there are of an indexer. */
-    JsonObject backlog(String indexer) {
-        return watch.flatMap(looks -> looks.of(indexer)).map(ViewBacklog::json).orElseGet(JsonObject::new);
+    /** The {@code backlog} fields of a job, if its backlog is known. */
+    JsonObject backlog(String job) {
+        return backlogs.flatMap(watch -> watch.of(job)).map(ViewBacklog::json).orElseGet(JsonObject::new);
     }
 
-    RunPlans plans(LockOperations locks, InstantSource wallClock) {
-        return configuration.magento().isPresent()
-                ? new MagentoPlans(
-                        database,
-                        this::related,
-                        configuration::reindexes,
-                        whenBehind(),
-                        indexers -> lastRuns(locks, indexers),
-                        wallClock,
-                        new SecureRandom())
+    RunPlans plans() {
+        Runnable reported = () -> vertx.eventBus().publish(ShopMonitor.REPORTED, "");
+        return live.current().magento().isPresent()
+                ? new MagentoPlans(this::jobs, servers.shop(), reported, clock, new SecureRandom())
                 : RunPlans.ONE_COMMAND;
     }
 
-    /** A lock that does not respond tells nothing. */
-    private Future<List<RunInfo>> lastRuns(LockOperations locks, Set<String> indexers) {
-        List<Future<LockStatus>> looks = indexers.stream()
-                .filter(configuration.indexers()::containsKey)
-                .map(locks::status)
-                .toList();
-        return Future.join(looks)
-                .transform(looked -> Future.succeededFuture(looks.stream()
-                        .filter(Future::succeeded)
-                        .map(Future::result)
-                        .filter(lock -> lock.holder().isEmpty())
-                        .map(lock -> lock.ledger().last().info())
-                        .toList()));
-    }
-
-    private Map<String, Integer> whenBehind() {
-        return configuration.indexers().values().stream()
-                .filter(indexer -> indexer.whenBehind() > 0 && !indexer.updatesViews())
-                .collect(Collectors.toMap(IndexerSettings::id, IndexerSettings::whenBehind));
-    }
-
-    /** Asks for reindexes in place of Magento's cron, if it is to. */
-    Optional<InvalidWatch> invalid(LockOperations locks, TriggerIntake intake, InstantSource wallClock) {
-        return database.filter(
-                        shop -> configuration.indexers().values().stream().anyMatch(IndexerSettings::updatesViews))
-                .map(shop -> new InvalidWatch(
-                        configuration.indexers().values(),
-                        shop,
-                        this::related,
-                        locks::status,
-                        trigger -> intake.take(new ParsedTriggers(List.of(trigger), List.of()), trigger.source())
-                                .map(decisions -> decisions.get(0)),
-                        wallClock));
-    }
-
-    /** What a reindex of an indexer builds, and what our locks keep from running beside it; all, for whoever brings the views up to date. */
-    private Set<String> related(String indexer) {
-        IndexerSettings own = configuration.indexers().get(indexer);
-        if (own != null && own.updatesViews()) {
-            return configuration.indexers().keySet();
+    /** The verticles that poll the shop, trigger jobs and report its problems. */
+    List<Deployable> watches(TriggerIntake intake, LocalProblems problems) {
+        if (live.current().magento().isEmpty()) {
+            return List.of();
         }
-        Set<String> related = new LinkedHashSet<>(configuration.reindexes(indexer));
-        configuration.indexers().values().stream()
-                .filter(other -> sharesGroup(indexer, other))
-                .forEach(other -> related.add(other.id()));
-        return related;
+        Function<Trigger, Future<JsonObject>> triggers =
+                trigger -> intake.take(new ParsedTriggers(List.of(trigger), List.of()), trigger.source())
+                        .map(decisions -> decisions.get(0));
+        ShopMonitor monitor = new ShopMonitor(this::jobs, servers.shop(), triggers, clock);
+        for (ShopFault.Kind kind : ShopFault.Kind.values()) {
+            problems.register(kind.label(), () -> monitor.problems().map(found -> ofKind(kind, found)));
+        }
+        List<Deployable> watches = new ArrayList<>(List.of(monitor));
+        servers.shop().ifPresent(shop -> watches.add(new ChangelogWatch(this::jobs, shop, triggers, clock)));
+        return watches;
     }
 
-    private boolean sharesGroup(String indexer, IndexerSettings other) {
-        IndexerSettings own = configuration.indexers().get(indexer);
-        return own != null && !Collections.disjoint(own.groups(), other.groups());
+    private List<Problem> ofKind(ShopFault.Kind kind, List<ShopFault> found) {
+        return Stream.concat(found.stream(), backlogs.stream().flatMap(watch -> watch.problems().stream()))
+                .filter(fault -> fault.kind() == kind)
+                .map(MagentoSide::problem)
+                .toList();
+    }
+
+    private static Problem problem(ShopFault fault) {
+        Problem.Severity severity = fault.isError() ? Problem.Severity.CRITICAL : Problem.Severity.WARNING;
+        Problem problem = new Problem(fault.kind().label(), severity, fault.subject(), fault.summary(), fault.remedy());
+        return fault.since().map(problem::withSince).orElse(problem);
     }
 
     void stop() {
-        watch.ifPresent(BacklogWatch::close);
+        backlogs.ifPresent(BacklogWatch::close);
     }
 }

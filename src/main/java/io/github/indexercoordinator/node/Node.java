@@ -137,10 +137,10 @@ final class Node implements Readiness, StoreHealth.Listener {
                 : servers;
         metrics = new NodeMetrics(host.metrics(), heartbeats(), host.wallClock(), System::nanoTime);
         traces = new RunTraces(host.wallClock());
-        magento = new MagentoSide(vertx, configuration, servers);
+        magento = new MagentoSide(vertx, live, servers, host.wallClock());
         fleet = new FleetSide(vertx, live, servers, host, metrics);
         servers.locks().members().forEach(store -> metrics.showStore(store.name(), () -> !health.silent(store.name())));
-        magento.backlogs().forEach(metrics::showBacklog);
+        magento.showBacklogs(metrics);
         liveOutputs = servers.everyRedis().stream()
                 .map(link -> new LiveOutputs(link::send, Servers.eventNames(configuration)))
                 .toList();
@@ -282,7 +282,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                 outputs,
                 SecretMask.following(live),
                 servers.sessions(host.clock()),
-                magento.plans(servers.operations(), host.wallClock()),
+                magento.plans(),
                 JobPeers.of(live, JobPeers.none().liveNodes()));
     }
 
@@ -296,7 +296,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         sources.addAll(redisTriggers);
         sources.add(followUps);
         sources.add(new ScheduleVerticle(live, intake(), host.wallClock()));
-        magento.invalid(servers.operations(), intake(), host.wallClock()).ifPresent(sources::add);
+        sources.addAll(magento.watches(intake(), fleet.localProblems()));
         return sources;
     }
 

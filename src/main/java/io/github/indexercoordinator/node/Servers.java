@@ -24,7 +24,6 @@ import io.github.indexercoordinator.link.RedisServer;
 import io.github.indexercoordinator.link.SentinelGroup;
 import io.github.indexercoordinator.link.ServerRun;
 import io.github.indexercoordinator.lock.LockOperations;
-import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.StoreHealth;
@@ -35,6 +34,9 @@ import io.github.indexercoordinator.lock.redis.RedisKeys;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
 import io.github.indexercoordinator.magento.Backlogs;
 import io.github.indexercoordinator.magento.ShopDatabase;
+import io.github.indexercoordinator.magento.ShopFault;
+import io.github.indexercoordinator.magento.ShopHealth;
+import io.github.indexercoordinator.magento.ShopJobs;
 import io.github.indexercoordinator.migration.Format1Mysql;
 import io.github.indexercoordinator.migration.Format1Redis;
 import io.github.indexercoordinator.migration.MigratingStore;
@@ -368,7 +370,7 @@ public final class Servers {
 
     /** What Magento's indexers on schedule have yet to do; empty where nobody can say. */
     public Optional<Backlogs> backlogs() {
-        return shop.map(database -> new Backlogs(database, this::held));
+        return shop.map(shopJobs()::backlogs);
     }
 
     /** Whether Magento's own cron has worked on indexes lately; false where nobody can say. */
@@ -376,16 +378,13 @@ public final class Servers {
         return shop.map(database -> database.cronIndexes(Instant.now())).orElseGet(() -> Future.succeededFuture(false));
     }
 
-    /** Whether somebody who takes our locks may be at work on an indexer, or on its view. */
-    private Future<Boolean> held(String indexer) {
-        List<Future<LockStatus>> looks = configuration.indexers().values().stream()
-                .filter(known -> known.id().equals(indexer) || known.updatesViews())
-                .flatMap(known -> known.lockNames().stream())
-                .map(operations()::status)
-                .toList();
-        return Future.all(looks)
-                .map(all ->
-                        looks.stream().anyMatch(look -> look.result().holder().isPresent()));
+    /** The shop's current faults. Fails if its database or the lock stores are unreachable. */
+    public Future<List<ShopFault>> shopFaults() {
+        return new ShopHealth(shopJobs(), shop, Duration.ZERO).read(Instant.now());
+    }
+
+    private ShopJobs shopJobs() {
+        return new ShopJobs(configuration, operations()::status);
     }
 
     /** What Redis remembers of the fleet's events; empty where there is none. */

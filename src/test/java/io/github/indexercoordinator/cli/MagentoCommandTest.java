@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,13 +53,32 @@ final class MagentoCommandTest {
     }
 
     @Test
+    void installSucceedsOnABuildServerWithoutConfiguration() throws Exception {
+        Files.delete(shop.resolve("app/etc/env.php"));
+        assertThat(run("magento install " + shop).exitCode()).isZero();
+        Spoken installed = run("magento install " + shop, shop.resolve("missing.yaml"));
+        assertThat(installed.exitCode()).isZero();
+        assertThat(installed.out()).contains("set door.socket");
+    }
+
+    @Test
+    void uninstallRemovesOnlyItsOwnEntryFromTheModuleList() throws Exception {
+        String list = "<?php return ['modules' => [\n  'A_B' => 0,\n@  'C_D' => 1\n]];\n";
+        Path file = Files.writeString(
+                shop.resolve("app/etc/config.php"), list.replace("@", "  'IndexerCoordinator_Locks' => 0,\n"));
+        assertThat(run("magento install " + shop).exitCode()).isZero();
+        assertThat(run("magento uninstall " + shop).exitCode()).isZero();
+        assertThat(file).hasContent(list.replace("@", ""));
+    }
+
+    @Test
     void onlyTheOwnerOfTheFilesMay() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can give files away");
         Files.setAttribute(shop.resolve("bin/magento"), "unix:uid", 1);
         Spoken refused = run("magento install " + shop);
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(
-                refused.err().contains("Type: sudo -u daemon indexer-coordinator magento install " + shop),
+                refused.err().contains("Run: sudo -u daemon indexer-coordinator magento install " + shop),
                 refused.err());
         assertFalse(Files.exists(place));
         assertFalse(Files.exists(shop.resolve("told")));
@@ -68,7 +88,7 @@ final class MagentoCommandTest {
     void whatIsNoMagentoIsNamed() throws Exception {
         Spoken refused = run("magento install " + shop.resolve("app"));
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
-        assertTrue(refused.err().startsWith("there is no " + shop.resolve("app/bin/magento")), refused.err());
+        assertTrue(refused.err().startsWith(shop.resolve("app/bin/magento") + " does not exist"), refused.err());
     }
 
     private static List<String> files(Path folder) throws IOException {
@@ -84,6 +104,10 @@ final class MagentoCommandTest {
         Path file = Files.writeString(
                 shop.resolve("c.yaml"),
                 "redis: { topology: none }\ndoor: { socket: /srv/door }\nindexers: { price: {} }\n");
+        return run(arguments, file);
+    }
+
+    private Spoken run(String arguments, Path file) throws Exception {
         HostParts host = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), shop, List.of(), () -> "host");
         return Spoken.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);

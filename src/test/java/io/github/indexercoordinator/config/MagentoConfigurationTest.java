@@ -148,6 +148,25 @@ final class MagentoConfigurationTest {
     }
 
     @Test
+    void extensionJobInheritsTheInterpreterAndStaysOutOfTheHash() {
+        Configuration configuration = load().of("""
+        magento: { root: shop, indexCron: true, watch: 1s }
+        indexers: { index_cron: { command: [php8.3, update-views.php], environment: { A: b } } }
+        """);
+        IndexerSettings extensions = indexer(configuration, "index_cron_extensions");
+        assertThat(extensions.command()).containsExactly("php8.3", "extension-jobs.php");
+        assertThat(extensions.environment()).containsEntry("A", "b");
+        assertThat(configuration.settings().shared().keySet()).noneMatch(path -> path.contains("extensions"));
+        assertThat(indexer(configuration, "index_cron").whenBusy()).isEqualTo(WhenBusy.QUEUE);
+    }
+
+    @Test
+    void watchRequiresIndexCron() {
+        assertThat(load().faultsOf("magento: { root: shop, watch: 1s }"))
+                .containsExactly("c.yaml:1: magento.watch: requires magento.indexCron: true");
+    }
+
+    @Test
     void anEntryOfTheOldKindStaysAndIsWarnedOf() {
         Configuration configuration = load().of("""
                 magento: { root: shop, discover: true, indexCron: true }
@@ -156,7 +175,7 @@ final class MagentoConfigurationTest {
         assertEquals(
                 List.of("all", "catalog"), indexer(configuration, "index_cron").groups());
         assertEquals(
-                "indexers.index_cron.command is stronger than magento.indexCron, so changes still wait for every reindex;"
+                "indexers.index_cron.command overrides magento.indexCron, so changes still wait for every reindex;"
                         + " remove the entry index_cron",
                 configuration.warnings().get(0));
     }
@@ -183,11 +202,11 @@ final class MagentoConfigurationTest {
         assertEquals(
                 List.of(
                         "mind this",
-                        "redis.uris: Magento keeps its cache in database 0 of localhost:6379, where the locks are too: what"
-                                + " empties it, such as cache:flush, lets two runs overlap; name a database of its own, better"
-                                + " a server of its own",
-                        "redis.uris: Magento keeps its sessions in database 2 of 127.0.0.1:6379, the server of the locks: it"
-                                + " must not evict them when memory runs short, so its maxmemory-policy must be noeviction"
+                        "redis.uris: Magento keeps its cache in database 0 of localhost:6379, which also holds the locks."
+                                + " cache:flush deletes them and lets runs overlap;"
+                                + " use a separate database or, preferably, a separate server",
+                        "redis.uris: Magento keeps its sessions in database 2 of 127.0.0.1:6379, the server that"
+                                + " holds the locks. To keep it from evicting them, set maxmemory-policy to noeviction"
                                 + " (see \"doctor\")"),
                 warnings);
     }
@@ -199,7 +218,8 @@ final class MagentoConfigurationTest {
         });
         assertEquals(List.of("c.yaml:1: magento.root: nothing there"), load.faultsOf("magento: { root: shop }"));
         assertEquals(
-                List.of("c.yaml:1: magento.discover: has no effect without magento.root; write that too"),
+                List.of(
+                        "c.yaml:1: magento.discover: has no effect without magento.root; set magento.root or remove this key"),
                 load.faultsOf("magento: { discover: true }"));
     }
 

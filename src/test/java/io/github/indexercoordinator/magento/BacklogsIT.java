@@ -56,7 +56,7 @@ final class BacklogsIT {
 
     private Map<String, ViewBacklog> look() {
         ShopDatabase database = new ShopDatabase(reads::ask, reads::change, "m2_");
-        return answer(new Backlogs(database, indexer -> Future.succeededFuture(held))
+        return answer(new Backlogs(database, (indexer, state) -> Future.succeededFuture(held))
                 .of(Set.of(PRICE, "cataloginventory_stock", "customer_grid")));
     }
 
@@ -122,7 +122,8 @@ final class BacklogsIT {
     void theViewOfAKilledReindexGoesOnWhenTheMarkIsTakenAway() throws Exception {
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working'");
         shop.tell("UPDATE @PREFIX@mview_state SET status = 'suspended'");
-        StatesInDatabase states = new StatesInDatabase(new ShopDatabase(reads::ask, reads::change, "m2_"));
+        StatesInDatabase states = new StatesInDatabase(
+                new ShopDatabase(reads::ask, reads::change, "m2_", Map.of("customer_grid", "customer_dummy")));
         Map<String, IndexerState> marks =
                 answer(states.of(Set.of(PRICE, "customer_grid"))).orElseThrow();
         assertEquals(2, marks.size());

@@ -37,7 +37,7 @@ final class BoundedProcessIT {
         IOException late = assertThrows(
                 IOException.class,
                 () -> process.ask(List.of("/bin/sh", "-c", "sh -c 'sleep 600; echo' " + mark + "; echo"), folder));
-        assertTrue(String.valueOf(late.getMessage()).contains("did not end within"), late.getMessage());
+        assertTrue(String.valueOf(late.getMessage()).contains("did not finish within"), late.getMessage());
         eventually("nothing is left", () -> Traces.of(mark).isEmpty());
     }
 

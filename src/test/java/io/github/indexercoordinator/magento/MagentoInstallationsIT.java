@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -122,8 +123,8 @@ final class MagentoInstallationsIT {
                 """);
         Installation read = read(false);
         assertEquals(Optional.empty(), read.database());
-        String todo = " would have to be worked out by PHP, which is not here or may not be asked; write mysql.uri,"
-                + " mysql.password and mysql.table, or put php on the PATH and run as the owner of Magento's files";
+        String todo = " needs PHP to evaluate it; put php on the PATH and run as the owner of"
+                + " Magento's files, or set mysql.uri, mysql.password and mysql.table";
         assertEquals(
                 List.of(
                         "app/etc/env.php: db/table_prefix" + todo,
@@ -150,7 +151,7 @@ final class MagentoInstallationsIT {
         tree.write(
                 "app/etc/env.php",
                 "<?php return ['db' => ['table_prefix' => '#env(PREFIX)'], 'session' => ['save' => '#env(SAVE)']];");
-        String unset = " is not set; of root's variables only those are taken that begin with MAGENTO_";
+        String unset = " is not set; for root, only variables that start with MAGENTO_ are used";
         assertEquals(
                 List.of("app/etc/env.php: the variable PREFIX" + unset, "app/etc/env.php: the variable SAVE" + unset),
                 read(false).warnings());
@@ -197,9 +198,9 @@ final class MagentoInstallationsIT {
 
     @Test
     void whatIsMissingIsNamed() throws Exception {
-        assertFault("app/etc/env.php does not exist; name the folder", folder, false);
+        assertFault("app/etc/env.php does not exist; specify the directory", folder, false);
         tree.write("app/etc/env.php", "<?php echo 's3cret';");
-        assertFault("app/etc/env.php returns no array that can be read; is it whole?", tree.root(), false);
+        assertFault("app/etc/env.php does not return a readable array", tree.root(), false);
     }
 
     private void assertFault(String message, Path root, boolean discover) {
@@ -231,6 +232,31 @@ final class MagentoInstallationsIT {
         assertEquals(2, asked());
     }
 
+    @Test
+    void indexerEnabledByASettingIsFoundDespiteTheCache() throws Exception {
+        tree.magento("printf '%-40s %s\\n' price Price");
+        assertThat(read(true).groups()).containsOnlyKeys("price");
+        tree.magento("printf '%-40s %s\\n' price Price grid Grid");
+        MagentoInstallations reader = installations(Map.of(), "no-php");
+        assertThat(reader.forArguments(List.of("trigger", "price"))
+                        .read(tree.root(), true)
+                        .groups())
+                .containsOnlyKeys("price");
+        assertThat(reader.forArguments(List.of("trigger", "grid"))
+                        .read(tree.root(), true)
+                        .groups())
+                .containsKey("grid");
+        tree.magento(INFO);
+        assertThat(reader.insisting().read(tree.root(), true).groups()).containsKey("search");
+    }
+
+    @Test
+    void viewNamesComeFromTheDeclarations() throws Exception {
+        tree.module(
+                "vendor/a/feed", "A_Price", "<indexer id='feed' view_id='feed_view'/><indexer id='x' view_id='a`b'/>");
+        assertThat(read(false).views()).isEqualTo(Map.of("feed", "feed_view"));
+    }
+
     private long asked() throws Exception {
         return Files.readString(tree.root().resolve("asked")).lines().count();
     }
@@ -243,9 +269,7 @@ final class MagentoInstallationsIT {
         Installation read = read(true);
         assertEquals(
                 List.of("search", "price", "grid"), List.copyOf(read.groups().keySet()));
-        assertTrue(
-                read.warnings().get(0).contains("exit code 255); those hold that it named last"),
-                read.warnings()::toString);
+        assertTrue(read.warnings().get(0).contains("exit code 255); using the cached list"), read.warnings()::toString);
         MagentoInstallations insisting = installations(Map.of(), "no-php").insisting();
         assertThrows(InstallationException.class, () -> insisting.read(tree.root(), true), "but not for ever");
     }
@@ -256,7 +280,7 @@ final class MagentoInstallationsIT {
         Installation read = read(true);
         assertEquals(
                 List.of("grid", "price", "search"), List.copyOf(read.groups().keySet()));
-        assertTrue(read.warnings().get(0).contains("those hold that its modules declare"), read.warnings()::toString);
+        assertTrue(read.warnings().get(0).contains("using the modules' declarations"), read.warnings()::toString);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.lock.LastRun;
@@ -21,6 +22,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of a run, one after the other, without processes. */
 final class ReindexPlanTest {
@@ -33,6 +36,7 @@ final class ReindexPlanTest {
     private final Map<String, IndexerState> views = new HashMap<>();
     private CronJobs jobs = new CronJobs(2, 0, false, "");
     private boolean readOnly;
+    private Optional<List<String>> cronInterpreter = Optional.empty();
     private String source = "redis";
     private List<RunInfo> lastRuns = List.of();
 
@@ -67,6 +71,7 @@ final class ReindexPlanTest {
                 id -> id.equals("price") ? List.of("price", "search") : List.of(id),
                 others -> Future.succeededFuture(lastRuns),
                 new Shop(),
+                cronInterpreter,
                 Clock.fixed(NOW, ZoneOffset.UTC),
                 new Random(1));
     }
@@ -171,6 +176,51 @@ final class ReindexPlanTest {
     }
 
     @Test
+    void busyIndexerIsPolledInsteadOfRebuildingItsDependents() {
+        states.put("price", new IndexerState("working", "2026-11-30 09:00:00"));
+        ReindexPlan plan = plan(RunInfo.NONE);
+        assertThat(words(plan.begin().result())).isEqualTo(REINDEX);
+        plan.heard("Product Price index is locked by another reindex process. Skipping.");
+        assertThat(words(plan.ended(1).result())).containsExactly("bin/magento", "indexer:status", "price");
+        plan.heard("| price | Product Price | Processing | Schedule |");
+        assertThat(words(plan.ended(0).result())).contains("indexer:status");
+        plan.heard("| price | Product Price | Reindex required | Schedule |");
+        assertThat(words(plan.ended(0).result())).isEqualTo(REINDEX);
+    }
+
+    @Test
+    void cronJobThatDiesAfterItsBuildIsRestartedOnce() {
+        source = InvalidWatch.SOURCE;
+        cronInterpreter = Optional.of(List.of("php8.3"));
+        ReindexPlan plan = plan(RunInfo.NONE);
+        assertThat(words(plan.begin().result())).startsWith("php8.3", "-r");
+        assertThat(words(plan.ended(137).result())).startsWith("php8.3", "-r");
+        assertThat(plan.ended(137).result()).isEqualTo(new Next.Done(RunResult.of(137)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bin/magento, php",
+        "nice bin/magento, nice php",
+        "/opt/php8.3 -d memory_limit=4G -f bin/magento, /opt/php8.3 -d memory_limit=4G",
+        "magerun,"
+    })
+    void cronJobUsesTheInterpreterOfTheConfiguredCommand(String program, String expected) {
+        ReindexCommand command = ReindexCommand.in(List.of((program + " indexer:reindex price").split(" ")))
+                .orElseThrow();
+        assertThat(command.interpreter(List.of("php")).map(php -> String.join(" ", php)))
+                .isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @Test
+    void indexCronFailsWithoutADatabase() {
+        ViewsPlan plan =
+                new ViewsPlan(run(RunInfo.NONE), List.of("php"), Set.of(), Map.of(), IndexerStates.UNKNOWN, () -> {});
+        assertThat(plan.ended(0).result())
+                .isEqualTo(new Next.Done(new RunResult(0, false, Optional.of("no-database"), List.of())));
+    }
+
+    @Test
     void aTryIsJudgedByItsOwnWords() {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(
@@ -248,7 +298,7 @@ final class ReindexPlanTest {
     @Test
     void viewsWhoseUpdateWasKilledAreUpdatedAtOnce() {
         views.put("grid", new IndexerState("working", "2026-11-30 09:59:00"));
-        ViewsPlan plan = new ViewsPlan(run(killed()), List.of("php"), Set.of("stock"), Map.of(), new Shop());
+        ViewsPlan plan = new ViewsPlan(run(killed()), List.of("php"), Set.of("stock"), Map.of(), new Shop(), () -> {});
         assertEquals(List.of("php"), words(plan.begin().result()));
         views.put("stock", new IndexerState("working", "2026-11-30 10:00:01"));
         assertEquals(List.of("php"), words(plan.ended(137).result()));

@@ -1,0 +1,30 @@
+package io.github.indexercoordinator.event;
+
+/**
+ * Identifies the runs that the changelog watcher triggers. They can occur every few seconds, so each bounded history
+ * keeps them apart from other runs.
+ */
+public final class FrequentRuns {
+    /** The source of their triggers. */
+    public static final String SOURCE = "changelog";
+
+    // Quotes inside a JSON string are escaped, so job output cannot match.
+    private static final String SOURCE_FIELD = "\"source\":\"" + SOURCE + "\"";
+
+    private FrequentRuns() {}
+
+    /** Whether an event, encoded as compact JSON, belongs to such a run. */
+    public static boolean includes(String event) {
+        return event.contains(SOURCE_FIELD);
+    }
+
+    /** The Redis stream that holds their events in place of the given one. */
+    public static String stream(String regular) {
+        return regular + ":" + SOURCE;
+    }
+
+    /** The Redis stream to which an encoded event is appended. */
+    public static String streamFor(String event, String regular) {
+        return includes(event) ? stream(regular) : regular;
+    }
+}

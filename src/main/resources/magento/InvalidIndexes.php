@@ -1,0 +1,65 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron;
+
+use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
+use Magento\Indexer\Model\Processor;
+use Throwable;
+
+/** Runs Magento's job for invalid indexes, limited to the indexers that the run's locks cover. */
+final class InvalidIndexes
+{
+    public function __construct(private Shop $shop)
+    {
+    }
+
+    /** @param list<string> $ids */
+    public function rebuild(array $ids): bool
+    {
+        $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
+        $failed = [];
+        foreach (array_intersect(array_keys($this->shop->indexers()), $ids) as $id) {
+            if (array_intersect($dependencies->getIndexerIdsToRunBefore($id), $failed)) {
+                echo "$id: skipped, because an index that it reads could not be built\n";
+                $failed[] = $id;
+                continue;
+            }
+            try {
+                $this->rebuildIfInvalid($id);
+            } catch (Throwable $error) {
+                $this->shop->report($id, $error);
+                (new CachePurger($this->shop))->purge();
+                $failed[] = $id;
+            }
+        }
+        return !$failed;
+    }
+
+    private function rebuildIfInvalid(string $id): void
+    {
+        // Magento marks an index valid before it purges. After a crash in between, only a rebuild yields the tags.
+        $unpurged = "unpurged_$id";
+        if ($this->shop->database->flag($unpurged)) {
+            $this->shop->invalidate($id);
+        }
+        if (!$this->shop->indexer($id)->isInvalid()) {
+            return;
+        }
+        $started = time();
+        $this->shop->database->setFlag($unpurged, ['since' => $started]);
+        $selection = new SelectedIndexers($this->shop->indexers(), $id);
+        $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
+        $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
+        $this->shop->database->setFlag($unpurged, []);
+
+        $indexer = $this->shop->indexer($id);
+        if ($indexer->isValid()) {
+            $duration = gmdate('H:i:s', time() - $started);
+            echo "{$indexer->getTitle()} index has been rebuilt successfully in $duration\n";
+        } else {
+            echo "$id: still {$indexer->getStatus()}; Magento skipped it, or it was invalidated during the build\n";
+        }
+    }
+}

@@ -1,0 +1,8 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron;
+
+// Runs the due jobs that extensions have added to the index group.
+Shop::run(static fn (Shop $shop): bool => (new ExtensionJobs($shop))->runDue());

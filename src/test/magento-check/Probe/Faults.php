@@ -1,0 +1,33 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Probe;
+
+use Magento\CatalogInventory\Model\Indexer\Stock;
+use RuntimeException;
+
+/** Injects a fault once for each file var/probe/POINT.FAULT. */
+class Faults
+{
+    /** Runs after the stock index is written and before its purge. A replay of this view yields no tags. */
+    public function afterExecute(object $action, mixed $result): mixed
+    {
+        if ($action instanceof Stock) {
+            self::inject('stock');
+        }
+        return $result;
+    }
+
+    public static function inject(string $point): void
+    {
+        foreach (glob(BP . "/var/probe/$point.*") ?: [] as $file) {
+            unlink($file);
+            match (pathinfo($file, PATHINFO_EXTENSION)) {
+                'kill' => posix_kill(getmypid(), SIGKILL),
+                'hang' => sleep(600),
+                default => throw new RuntimeException('injected failure'),
+            };
+        }
+    }
+}

@@ -1,0 +1,10 @@
+<?xml version="1.0"?>
+<config xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+        xsi:noNamespaceSchemaLocation="urn:magento:framework:ObjectManager/etc/config.xsd">
+    <type name="Magento\Framework\Mview\ActionInterface">
+        <plugin name="probe_faults" type="IndexerCoordinator\Probe\Faults"/>
+    </type>
+    <type name="Magento\Framework\Mview\Processor">
+        <plugin name="probe_processor" type="IndexerCoordinator\Probe\ProcessorPlugin" sortOrder="-1"/>
+    </type>
+</config>
