@@ -4,13 +4,24 @@
     if door.lock("price", wait=10):     # until door.unlock(), or the end
         door.check()                    # before what must not happen twice: raises Lost
 """
+import fcntl
 import os
 import socket
 import time
+import warnings
 
 
 class Lost(Exception):
-    """The lock may be somebody else's now."""
+    """The lock may have another holder now."""
+
+
+def _new_identity():
+    """Process ids repeat across containers, so the identity also has a random word and the PID namespace."""
+    try:
+        namespace = os.stat("/proc/self/ns/pid").st_ino
+    except OSError:
+        namespace = 0
+    return "%d %s pidns=%d" % (os.getpid(), os.urandom(8).hex(), namespace)
 
 
 class Door:
@@ -19,6 +30,7 @@ class Door:
 
     def __init__(self, path=os.environ.get("INDEXER_DOOR", "/run/indexer-coordinator/door")):
         self.path, self._socket, self._pid = path, None, os.getpid()
+        self._identity, self._lifeline = _new_identity(), None
         self.fence, self.until = "", 0.0  # larger than the fence of all who had the lock before; by the boot clock
 
     def lock(self, *indexers, wait=0):
@@ -30,7 +42,7 @@ class Door:
             raise
 
     def check(self):
-        """Returns the seconds for which the lock is ours whatever happens. Raises Lost if it may be somebody else's."""
+        """Returns the seconds that remain of the lease. Raises Lost if the lock may have another holder."""
         try:
             if self.fence and not self._keep(self._ask("held")):
                 self.until = 0.0
@@ -47,7 +59,7 @@ class Door:
             self._ask("unlock")
         except OSError:
             self._close()
-            Door._left.add("%d %x" % (self._pid, id(self)))
+            Door._left.add(self._identity)
         self.fence, self.until = "", 0.0
 
     def _keep(self, answer):
@@ -62,6 +74,7 @@ class Door:
         if self._pid != os.getpid():
             self._close()
             self._pid, self.fence, self.until = os.getpid(), "", 0.0
+            self._identity, self._lifeline = _new_identity(), None
         if self._socket:
             try:
                 return self._answer(line, timeout)
@@ -70,8 +83,10 @@ class Door:
         self._socket, self._owed, self._heard = socket.socket(socket.AF_UNIX), 0, b""
         try:
             self._socket.connect(self.path)
-            for name in [*Door._left, "%d %x" % (self._pid, id(self))]:
-                self._answer("process " + name, 2)
+            for name in [*Door._left, self._identity]:
+                answer = self._answer("process " + name, 2)
+                if name == self._identity and answer != "ok":
+                    self._hold_lifeline(answer)
                 if not self.fence or name in Door._left:
                     self._answer("unlock", 10)  # the answer to a lock may have been lost
         except OSError:
@@ -79,6 +94,17 @@ class Door:
             raise
         Door._left.clear()
         return self._answer(line, timeout)
+
+    def _hold_lifeline(self, answer):
+        """A node that cannot see this process checks a shared lock on the lifeline file instead."""
+        try:
+            if not answer.startswith("ok lifeline "):
+                raise OSError(answer)
+            lifeline = open("%s-lifelines/%s" % (self.path, answer.split()[2]), "rb")
+            fcntl.flock(lifeline, fcntl.LOCK_SH)
+            self._lifeline = lifeline
+        except OSError as error:
+            warnings.warn("locks will not survive a node restart: %s" % error)
 
     def _answer(self, line, timeout):
         self._socket.settimeout(timeout)

@@ -25,6 +25,23 @@ door_program='
 $| = 1; (my $path, $0) = @ARGV;
 $SIG{$_} = "IGNORE" for qw(HUP INT TERM PIPE);
 my ($node, $fence, $until, $owed, $heard) = (undef, "", 0, 0, "");
+# Process ids repeat across containers, so the identity also has a random word and the PID namespace.
+open my $random, "<", "/dev/urandom" or die "door.sh: cannot open /dev/urandom: $!\n";
+sysread $random, my $word, 8;
+my $namespace = readlink("/proc/self/ns/pid") =~ /(\d+)/ ? $1 : 0;
+my $identity = "$$ " . unpack("H*", $word) . " pidns=$namespace";
+my ($lifeline, $warned);
+# A node that cannot see this process checks a shared lock on the lifeline file instead.
+sub identify {
+  my $answer = ask("process $identity") or return;
+  my $file;
+  if ($answer =~ /^ok lifeline (\S+)/ and open $file, "<", "$path-lifelines/$1" and flock $file, 1) {
+    $lifeline = $file;
+  } elsif ($answer ne "ok\n" and !$warned++) {
+    warn "door.sh: locks will not survive a node restart; upgrade the node and mount the directory of $path\n";
+  }
+  return 1;
+}
 sub ask {
   my $answer; $owed++; syswrite $node, "$_[0]\n" or return;
   while ($owed) {
@@ -41,7 +58,7 @@ sub ask {
 sub connected {
   ($owed, $heard) = (0, ""); socket $node, 1, 1, 0;
   connect $node, pack("Sa*", 1, $path) or undef $node, return;
-  ask("process $$") and ($fence or ask("unlock")); # it may have lost the answer to a lock
+  identify() and ($fence or ask("unlock")); # it may have lost the answer to a lock
 }
 sub left { open my $clock, "<", "/proc/uptime"; $_[0] - (split " ", <$clock>)[0] }
 while (my $line = <STDIN>) {

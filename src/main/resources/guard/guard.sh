@@ -7,6 +7,8 @@
 #   $4 directory of the FIFOs "control" and "word", or "open": these are open on 8 and 9, or ""   $5... command
 # and with g_mark set: the variable, NAME=VALUE, that each process of the run carries. It is a secret and stands in no argument: run ids
 # are told to everybody, and whoever could mark his processes could keep the run from ending.
+# Also set: g_linger, how many centiseconds child processes may outlive the command; g_wrappers, how many of the
+# command's words precede the user's program; g_setup, shell code to run just before the command.
 # The command's first words must make it the leader of a session without a fork (setsid).
 #
 # Without FIFOs: control lines on 0, words on 1, the command's output on 2, its input is empty.
@@ -17,10 +19,12 @@
 #   signal NAME       to the command's process group
 # A line of any other form is skipped: the moments known stay in force. The end of the input means: stop now.
 # Words: "refused" (the first line had passed, nothing was started), or "started PID", and then, only when nothing of the run is
-# alive, "empty CODE", with "ended" behind it if the command did not end by itself. The first word fits into the empty pipe, so no reader can hold the guard up while the command lives.
+# alive, "empty CODE [ended] [children]". "ended": the guard stopped the work. "children": it killed child processes that
+# outlived the command, which "lingering" announces shortly before. All words fit into the pipe, so no reader can block the guard.
 
 unset INDEXER_GUARD
 g_run=$1 g_grace=$2 g_cgroup=$3 g_fifos=$4 g_part='' g_over='' g_ends=0 g_tick=1 g_now=0 g_stop=0 g_kill=0 g_child=''
+g_warned='' g_code=''
 shift 4
 
 # A terminal's stop and hang-up, or a reader that went away, must not end or hold the one who has to end the command.
@@ -36,7 +40,7 @@ elif [ -n "$g_fifos" ]; then
     # shellcheck disable=SC2094
     # 4 is reader and writer at once, so that the next open waits for nobody: who asked may be gone already.
     exec 6<&0 5>&1 7>&2 4<>"$g_fifos/control" 8<"$g_fifos/control" 4<>"$g_fifos/word" 9>"$g_fifos/word" 4<&-
-    rm -r -- "$g_fifos"
+    PATH=$PATH:/bin:/usr/bin rm -r -- "$g_fifos"
 else
     exec 8<&0 9>&1 6</dev/null 5>&2 7>&2
 fi
@@ -162,6 +166,33 @@ g_end() {
     g_send KILL
 }
 
+g_leftovers() { # the command has exited but its children have not: waits for them until $g_patience, within the lease
+    if [ -n "$g_over$g_how" ] || [ "$g_now" -ge "$g_stop" ] || [ "$g_now" -ge "$g_kill" ]; then
+        [ -n "$g_how" ] || g_how=' ended children'
+        g_ask
+    elif [ "$g_now" -ge "$g_patience" ] && [ -n "$g_warned" ]; then
+        g_how=' children'
+        g_ask
+    elif [ "$g_now" -ge $((g_patience - 75)) ] && [ -z "$g_warned" ]; then
+        g_warned=1
+        echo lingering >&9 # the last chance to record their database connections
+    fi
+}
+
+g_check_script() { # the kernel reports an interpreter line that ends in CRLF only as "No such file or directory"
+    shift "${g_wrappers:?}"
+    g_path=$1 g_paths=$PATH:
+    case $1 in */*) g_paths='' ;; esac
+    while [ -n "$g_paths" ]; do
+        g_path=${g_paths%%:*}/$1 g_paths=${g_paths#*:}
+        [ ! -x "$g_path" ] || break
+    done
+    [ -f "$g_path" ] && IFS= read -r -n 256 g_line <"$g_path" || return
+    case $g_line in
+        '#!'*$'\r') echo "$g_path has Windows (CRLF) line endings; convert it with dos2unix" >&7 ;;
+    esac
+}
+
 IFS= read -r g_line <&8 && g_take "$g_line"
 g_clock
 if [ -n "$g_over" ] || [ "$g_now" -ge "$g_stop" ] || [ "$g_now" -ge "$g_kill" ]; then
@@ -174,9 +205,12 @@ fi
     trap - PIPE TSTP TTIN TTOU INT HUP TERM CHLD
     [ -z "$g_cgroup" ] || echo 0 >"$g_cgroup/cgroup.procs"
     export INDEXER_RUN_ID="$g_run" "${g_mark?}"
+    eval "${g_setup?}"
+    g_check_script "$@"
     exec "$@" <&6 >&5 2>&7 5>&- 6<&- 7>&- 8<&- 9>&-
 ) &
 g_child=$!
+PATH=$PATH:/bin:/usr/bin
 # Whoever reads the output sees its end as soon as the command has closed it, and can send a line to make the guard look.
 exec 5>&- 6<&- 7>&-
 echo "started $g_child" >&9
@@ -187,7 +221,13 @@ while [ -z "$g_over" ] && [ "$g_now" -lt "$g_stop" ] && g_running; do
 done
 
 g_how=''
-! g_running || g_how=' ended'
+if g_running; then
+    g_how=' ended'
+else
+    wait "$g_child"
+    g_code=$?
+fi
+g_patience=$((g_now + ${g_linger:?}))
 # Until it has a session of its own the child is a shell that might lose a TERM.
 while [ "$g_now" -lt "$g_kill" ] && g_running && [ "${g_session:-}" = $$ ]; do
     g_tick=1
@@ -198,7 +238,9 @@ done
 g_tick=1 g_clean=0 g_last='' g_late='' g_searches=3 # for in the midst of an exec a process shows no mark
 [ -z "$g_cgroup" ] || g_searches=2
 ! g_running || g_ask
-until [ "$g_clean" -ge "$g_searches" ]; do
+while :; do
+    # During a long wait for children, the command's process id may be reused. No process has the id set here.
+    [ -z "$g_code" ] || ! g_running || g_child=99999999
     [ -z "$g_last" ] || { [ "$g_now" -lt "$g_last" ] && [ "$g_now" -lt "$g_kill" ]; } || g_late=1
     [ -z "$g_late" ] || g_end
     g_clean=$((g_clean + 1))
@@ -206,12 +248,14 @@ until [ "$g_clean" -ge "$g_searches" ]; do
         g_clean=0 # no need to search
     elif g_find; then
         g_clean=0
-        if [ -n "$g_late" ]; then g_send KILL; elif [ -z "$g_last" ]; then g_ask; fi
+        if [ -n "$g_late" ]; then g_send KILL; elif [ -z "$g_last" ]; then g_leftovers; fi
         [ "$g_now" -lt $((g_kill + 1000)) ] || exit 1 # not ours to kill; without the last word the run counts as alive
     fi
-    g_listen "$g_kill"
+    [ "$g_clean" -lt "$g_searches" ] || break
+    [ "$g_clean" != 1 ] || g_tick=1
+    if [ "$g_clean" = 0 ] && [ -z "$g_last" ]; then g_listen "$g_stop"; else g_listen "$g_kill"; fi
     g_clock
 done
 [ -z "$g_cgroup" ] || rmdir -- "$g_cgroup"
-wait "$g_child"
-echo "empty $?$g_how" >&9
+[ -n "$g_code" ] || wait "$g_child"
+echo "empty ${g_code:-$?}$g_how" >&9

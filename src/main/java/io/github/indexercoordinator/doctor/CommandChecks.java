@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.doctor;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import java.io.File;
+import io.github.indexercoordinator.guard.NativeText;
+import io.github.indexercoordinator.guard.ProgramFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Whether the indexers' commands can be started here. Reads the file system.
@@ -21,63 +20,71 @@ import java.util.stream.Stream;
  * @param user who runs this
  */
 public record CommandChecks(String searchPath, String user) {
-    private record Start(String program, String directory) {}
+    private record Start(String program, String directory, String searchPath, boolean encodable) {}
 
     /** One finding for each program and directory. */
     public List<Finding> of(Collection<IndexerSettings> indexers) {
         Map<Start, List<String>> starts = indexers.stream()
                 .collect(Collectors.groupingBy(
-                        indexer -> new Start(indexer.command().get(0), indexer.directory()),
-                        LinkedHashMap::new,
-                        Collectors.mapping(IndexerSettings::id, Collectors.toList())));
+                        this::start, LinkedHashMap::new, Collectors.mapping(IndexerSettings::id, Collectors.toList())));
         return starts.entrySet().stream()
                 .map(start -> of(start.getKey(), String.join(", ", start.getValue())))
                 .toList();
     }
 
+    /** Whether this JVM can pass a job's command, environment and directory on unchanged. */
+    public static boolean encodable(IndexerSettings job) {
+        return NativeText.survives(job.command() + " " + job.environment() + " " + job.directory());
+    }
+
+    private Start start(IndexerSettings job) {
+        String inherited = searchPath.isEmpty() ? ProgramFiles.DEFAULT_PATH : searchPath;
+        return new Start(
+                job.command().get(0),
+                job.directory(),
+                job.environment().getOrDefault("PATH", inherited),
+                encodable(job));
+    }
+
     private Finding of(Start start, String indexers) {
+        if (!start.encodable()) {
+            return Finding.problem("command", NativeText.refusal("the configuration of " + indexers), "");
+        }
         if (!Files.isDirectory(Path.of(start.directory()))) {
             return Finding.problem(
                     "command",
-                    "the directory " + start.directory() + " of " + indexers + " is missing here",
+                    "the directory " + start.directory() + " of " + indexers + " does not exist on this host",
                     "deploy it, or change the directory (indexers.*.directory, defaults.directory)");
         }
-        return program(start)
+        return ProgramFiles.find(start.program(), start.searchPath(), Path.of(start.directory()))
                 .map(file -> startable(file, start, indexers))
                 .orElseGet(() -> Finding.problem(
                         "command",
-                        "the program " + start.program() + " of " + indexers + " is not to be found"
-                                + (start.program().contains("/") ? " in " + start.directory() : " in PATH"),
+                        "the program " + start.program() + " of " + indexers + " was not found"
+                                + (start.program().contains("/") ? " in " + start.directory() : " on its PATH"),
                         "install it, or change the command (indexers.*.command, defaults.command)"));
-    }
-
-    private Optional<Path> program(Start start) {
-        try {
-            return start.program().contains("/")
-                    ? Optional.of(Path.of(start.directory(), "").resolve(start.program()))
-                            .filter(Files::isRegularFile)
-                    : Stream.of(searchPath.split(File.pathSeparator))
-                            .map(folder -> Path.of(folder, start.program()))
-                            .filter(Files::isExecutable)
-                            .findFirst();
-        } catch (InvalidPathException noPath) {
-            return Optional.empty();
-        }
     }
 
     private Finding startable(Path file, Start start, String indexers) {
         if (!Files.isExecutable(file)) {
             return Finding.problem(
                     "command",
-                    file + " of " + indexers + " may not be executed by " + user,
+                    file + " of " + indexers + " is not executable by " + user,
                     "chmod +x it, or run the node as its owner");
+        }
+        if (ProgramFiles.hasWindowsLineEndings(file)) {
+            return Finding.problem(
+                    "command",
+                    file + " of " + indexers + " has Windows (CRLF) line endings",
+                    "convert it with dos2unix");
         }
         Optional<String> owner = owner(file).filter(name -> ofTheShop(start) && !name.equals(user));
         return owner.map(name -> Finding.warning(
                         "command",
-                        file + " belongs to " + name + ", and this is run by " + user,
-                        "run the node as " + name + ": files that it writes must stay writable for the shop"))
-                .orElseGet(() -> Finding.ok("command", file + " can be started here, for " + indexers));
+                        file + " belongs to " + name + ", but the current user is " + user,
+                        "run the node as " + name
+                                + ", so that the application can write to the files that jobs create"))
+                .orElseGet(() -> Finding.ok("command", file + " is executable; used by " + indexers));
     }
 
     private static boolean ofTheShop(Start start) {

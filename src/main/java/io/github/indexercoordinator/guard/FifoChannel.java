@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -39,12 +40,28 @@ final class FifoChannel implements AutoCloseable {
 
     /** @throws IOException if they could not be made; nothing is left behind */
     static FifoChannel open() throws IOException {
-        Path directory = Files.createTempDirectory("indexer-guard");
+        Path directory = createDirectory();
         try {
             return new FifoChannel(directory);
         } catch (IOException e) {
             remove(directory);
             throw e;
+        }
+    }
+
+    /** The JVM ignores TMPDIR. An explicit java.io.tmpdir takes precedence over it. */
+    static Path temporaryDirectory() {
+        String configured = System.getProperty("java.io.tmpdir");
+        String variable = System.getenv().getOrDefault("TMPDIR", "");
+        return Path.of(configured.equals("/tmp") && new File(variable).isDirectory() ? variable : configured);
+    }
+
+    private static Path createDirectory() throws IOException {
+        try {
+            return Files.createTempDirectory(temporaryDirectory(), "indexer-guard");
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot write to " + temporaryDirectory() + "; set TMPDIR to a writable directory", e);
         }
     }
 
@@ -69,7 +86,7 @@ final class FifoChannel implements AutoCloseable {
             try {
                 holder.close();
             } catch (IOException e) {
-                log.debug("A FIFO did not close: {}", e.getMessage());
+                log.debug("cannot close a FIFO: {}", e.getMessage());
             }
         }
         remove(directory);
@@ -77,9 +94,9 @@ final class FifoChannel implements AutoCloseable {
 
     private static void makeFifos(String... paths) throws IOException {
         try {
-            Process mkfifo = new ProcessBuilder("mkfifo", "-m", "600", paths[0], paths[1]).start();
+            Process mkfifo = new ProcessBuilder(GuardTools.locate("mkfifo"), "-m", "600", paths[0], paths[1]).start();
             if (!mkfifo.waitFor(PATIENCE_S, TimeUnit.SECONDS) || mkfifo.exitValue() != 0) {
-                throw new IOException("mkfifo could not make " + String.join(", ", paths));
+                throw new IOException("mkfifo cannot create " + String.join(", ", paths));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -92,7 +109,7 @@ final class FifoChannel implements AutoCloseable {
             try {
                 Files.deleteIfExists(path);
             } catch (IOException e) {
-                log.debug("{} stays behind: {}", path, e.getMessage());
+                log.debug("cannot delete {}: {}", path, e.getMessage());
             }
         }
     }

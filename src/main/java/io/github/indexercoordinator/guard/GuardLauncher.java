@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import io.github.indexercoordinator.config.CallerLocale;
 import io.github.indexercoordinator.config.JarText;
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
 import io.github.indexercoordinator.time.BootClock;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,7 @@ public final class GuardLauncher implements CommandLauncher {
     @Override
     public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output)
             throws CommandStartException {
+        checkEncoding(command);
         checkDirectory(command);
         Optional<Path> cgroup = cgroups.create(command.runId());
         String mark = mark();
@@ -70,16 +73,18 @@ public final class GuardLauncher implements CommandLauncher {
         } catch (IOException e) {
             cgroup.ifPresent(RunCgroups::remove);
             throw new CommandStartException(
-                    "The guard of run " + command.runId() + " could not be started: " + e.getMessage(), e);
+                    "cannot start the guard of run " + command.runId() + ": " + e.getMessage(), e);
         }
     }
 
     @Override
     public List<String> recipe(GuardedCommand command) {
         Map<String, String> environment = new HashMap<>();
-        setEnvironment(environment, command, mark());
+        setEnvironment(environment, command);
+        environment.put(TEXT, script(command, mark(), ""));
         List<String> words = new ArrayList<>();
         environment.forEach((name, value) -> words.add(name + "=" + value));
+        // The client searches for the programs itself, because it may be in another container.
         words.addAll(arguments(command, Optional.empty(), "open"));
         return words;
     }
@@ -102,29 +107,61 @@ public final class GuardLauncher implements CommandLauncher {
 
     private Process start(GuardedCommand command, String mark, Optional<Path> cgroup, @Nullable FifoChannel fifos)
             throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(arguments(command, cgroup, fifos == null ? "" : fifos.directory()));
+        List<String> line =
+                new ArrayList<>(GuardTools.locate(arguments(command, cgroup, fifos == null ? "" : fifos.directory())));
+        ProcessBuilder builder = new ProcessBuilder();
         command.directory().ifPresent(directory -> builder.directory(directory.toFile()));
-        setEnvironment(builder.environment(), command, mark);
+        Map<String, String> environment = builder.environment();
+        CallerLocale.restore(environment);
+        setEnvironment(environment, command);
+        String setup = setForGuard(environment, "LC_ALL", "C");
+        if (command.environment().containsKey("PATH")) {
+            setup += setForGuard(environment, "PATH", GuardTools.searchPath());
+        }
+        if (command.command().stream().anyMatch(NativeText::hasRawBytes)) {
+            setup += command.command().stream()
+                    .map(NativeText::shellWord)
+                    .collect(Collectors.joining(" ", "set -- \"$@\" ", ";"));
+        } else {
+            line.addAll(command.command());
+        }
+        environment.put(TEXT, script(command, mark, setup));
+        builder.command(line);
         if (fifos != null) {
             builder.inheritIO();
         }
         return builder.start();
     }
 
+    /** Sets a variable for the guard only. Returns the shell code that restores the command's own value. */
+    private static String setForGuard(Map<String, String> environment, String name, String value) {
+        String original = environment.put(name, value);
+        return original == null ? "unset " + name + ";" : name + "=" + NativeText.shellWord(original) + ";";
+    }
+
+    private String script(GuardedCommand command, String mark, String setup) {
+        return String.join(
+                "\n",
+                "g_mark=" + mark,
+                "g_linger=" + command.waitForChildren().toMillis() / 10,
+                "g_wrappers=" + tools.child().size(),
+                "g_setup=" + NativeText.shellWord(setup),
+                SCRIPT);
+    }
+
+    /** Everything before the command's own words. */
     private List<String> arguments(GuardedCommand command, Optional<Path> cgroup, String fifos) {
-        List<String> line = new ArrayList<>(tools.session());
-        line.addAll(tools.shell());
+        List<String> line = new ArrayList<>(tools.guard());
         // The text itself stays out of ps.
         line.addAll(List.of("eval \"$" + TEXT + "\"", "indexer-guard", command.runId()));
         line.add(Long.toString(command.killGrace().toMillis() / 10));
         line.add(cgroup.map(Path::toString).orElse(""));
         line.add(fifos);
         line.addAll(tools.child());
-        line.addAll(command.command());
         return line;
     }
 
-    private void setEnvironment(Map<String, String> environment, GuardedCommand command, String mark) {
+    private static void setEnvironment(Map<String, String> environment, GuardedCommand command) {
         if (command.streams() == Streams.CAPTURED) {
             environment.keySet().removeIf(name -> name.startsWith("COORDINATOR_"));
         }
@@ -134,14 +171,19 @@ public final class GuardLauncher implements CommandLauncher {
                 environment.put(name, value);
             }
         });
-        environment.put(TEXT, "g_mark=" + mark + "\n" + SCRIPT);
+    }
+
+    private static void checkEncoding(GuardedCommand command) throws CommandStartException {
+        if (!NativeText.survives(command.command() + " " + command.environment())) {
+            throw new CommandStartException(NativeText.refusal("the command or its environment"));
+        }
     }
 
     private static void checkDirectory(GuardedCommand command) throws CommandStartException {
-        Path directory = command.directory().orElse(Path.of(""));
-        if (!Files.isDirectory(directory)) {
-            throw new CommandStartException("The directory " + directory
-                    + (Files.exists(directory) ? " is no directory" : " does not exist")
+        Optional<Path> unusable = command.directory().filter(directory -> !Files.isDirectory(directory));
+        if (unusable.isPresent()) {
+            throw new CommandStartException("the working directory " + unusable.get()
+                    + (Files.exists(unusable.get()) ? " is not a directory" : " does not exist")
                     + "; create it, or correct \"directory\"");
         }
     }

@@ -2,8 +2,11 @@ package io.github.indexercoordinator.guard;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -30,6 +33,11 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
             "$SIG{$_} = 'DEFAULT' for qw(INT QUIT HUP PIPE TERM TSTP TTIN TTOU); exec {$ARGV[0]} @ARGV;"
                     + " print STDERR \"$ARGV[0]: $!\\n\"; exit 127");
     private static final List<String> DEATH_SIGNAL = List.of("setpriv", "--pdeathsig", "KILL", "--");
+    /** Resumes a stopped guard when its parent dies, so that it still stops the command in time. */
+    private static final List<String> CONTINUE_ON_DEATH = List.of("setpriv", "--pdeathsig", "CONT", "--");
+
+    private static final Set<String> PROGRAMS =
+            Set.of("bash", "busybox", "setsid", "perl", "env", "setpriv", "grep", "true");
     private static final long PATIENCE_S = 10;
 
     public GuardTools {
@@ -45,22 +53,60 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
      */
     public static GuardTools find() throws CommandStartException {
         List<String> session = first("setsid (util-linux) or perl", List.of("true"), List.of(SETSID, PERL));
-        List<String> child = new ArrayList<>(session);
+        List<String> child = new ArrayList<>();
         Stream.of(DEFAULT_SIGNALS, PERL_DEFAULT_SIGNALS)
                 .filter(tool -> works(tool, List.of("true")))
                 .findFirst()
                 .ifPresent(child::addAll);
+        child.addAll(session); // after env, which would take a program with "=" in its name for a variable
         if (works(DEATH_SIGNAL, List.of("true"))) {
             child.addAll(DEATH_SIGNAL);
         }
-        return new GuardTools(
-                first(
-                        "bash or busybox, and grep,",
-                        List.of(
-                                "read -t 0; [ $? -lt 2 ] && { [ ! -d /proc/self ] || grep -lszE '[)] .( [0-9]+){2} ' /proc/self/stat; }"),
-                        List.of(BASH, BUSYBOX)),
-                session,
-                child);
+        List<String> shell = first("bash or busybox", List.of("read -t 0; [ $? -lt 2 ]"), List.of(BASH, BUSYBOX));
+        if (Files.isDirectory(Path.of("/proc/self"))
+                && !works(List.of("grep", "-lszE"), List.of("[)] .( [0-9]+){2} ", "/proc/self/stat"))) {
+            throw missing("GNU grep, for its -z option (Alpine: apk add grep)");
+        }
+        return new GuardTools(shell, session, child);
+    }
+
+    /** The words that start the guard, up to its script. */
+    List<String> guard() {
+        List<String> words = new ArrayList<>(session);
+        if (child.contains("setpriv")) {
+            words.addAll(CONTINUE_ON_DEATH);
+        }
+        words.addAll(shell);
+        return words;
+    }
+
+    /** Where the guard's own programs are searched, whatever a job sets as its PATH. */
+    static String searchPath() {
+        String path = System.getenv("PATH");
+        return path == null ? ProgramFiles.DEFAULT_PATH : path + ":" + ProgramFiles.DEFAULT_PATH;
+    }
+
+    /** Replaces the names of the guard's programs with absolute paths. */
+    static List<String> locate(List<String> words) {
+        return words.stream()
+                .map(word -> PROGRAMS.contains(word) ? locate(word) : word)
+                .toList();
+    }
+
+    static String locate(String program) {
+        return ProgramFiles.find(program, searchPath(), Path.of(""))
+                .map(file -> file.toAbsolutePath().toString())
+                .orElse(program);
+    }
+
+    /** Where {@code exec} creates the FIFOs that connect it to its guard. */
+    public static Path temporaryDirectory() {
+        return FifoChannel.temporaryDirectory();
+    }
+
+    private static CommandStartException missing(String what) {
+        return new CommandStartException(
+                "cannot run commands on this host: install " + what + "; searched " + searchPath());
     }
 
     /** For a log at start: {@code bash, setsid, env --default-signal, setpriv --pdeathsig}. */
@@ -73,18 +119,14 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
 
     private static List<String> first(String what, List<String> arguments, List<List<String>> tools)
             throws CommandStartException {
-        return tools.stream()
-                .filter(tool -> works(tool, arguments))
-                .findFirst()
-                .orElseThrow(() -> new CommandStartException("Commands cannot be guarded here: install " + what
-                        + ", in a directory of PATH (" + System.getenv("PATH") + ")"));
+        return tools.stream().filter(tool -> works(tool, arguments)).findFirst().orElseThrow(() -> missing(what));
     }
 
     static boolean works(List<String> tool, List<String> arguments) {
         List<String> line = new ArrayList<>(tool);
         line.addAll(arguments);
         try {
-            Process process = new ProcessBuilder(line)
+            Process process = new ProcessBuilder(locate(line))
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param environment beside our own environment, from which {@code COORDINATOR_*} is taken out unless it is inherited whole
  * @param killGrace between TERM and KILL
  * @param streams what its standard streams are
+ * @param waitForChildren how long child processes may continue after the command has exited by itself
  */
 public record GuardedCommand(
         String runId,
@@ -22,10 +23,22 @@ public record GuardedCommand(
         Optional<Path> directory,
         Map<String, String> environment,
         Duration killGrace,
-        Streams streams) {
+        Streams streams,
+        Duration waitForChildren) {
     public GuardedCommand {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
+    }
+
+    /** A command whose child processes are killed as soon as it exits. */
+    public GuardedCommand(
+            String runId,
+            List<String> command,
+            Optional<Path> directory,
+            Map<String, String> environment,
+            Duration killGrace,
+            Streams streams) {
+        this(runId, command, directory, environment, killGrace, streams, Duration.ZERO);
     }
 
     /** What the command's standard streams are. */

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.guard;
 
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -25,6 +27,11 @@ public interface GuardedProcess {
         return Future.succeededFuture(Set.of());
     }
 
+    /** Completes, on any thread, shortly before the guard kills child processes that have outlived the command. */
+    default Future<Void> aboutToKillChildren() {
+        return Promise.<Void>promise().future();
+    }
+
     /**
      * Completes once nothing of the run is alive, and only then. Fails with {@link UnprovenEndException} when that could not be
      * shown: the lease must then run out by itself.
@@ -36,11 +43,23 @@ public interface GuardedProcess {
      *
      * @param exitCode its own; 128 + n after signal n
      * @param byItself whether it ended by itself; otherwise its guard ended it, or we did in the guard's place
+     * @param killedChildren whether child processes outlived it and were killed
      */
-    record Ending(int exitCode, boolean byItself) {
-        /** Of a guard's last word: {@code empty CODE}, with {@code ended} behind it if the command did not end by itself. */
+    record Ending(int exitCode, boolean byItself, boolean killedChildren) {
+        public Ending(int exitCode, boolean byItself) {
+            this(exitCode, byItself, false);
+        }
+
+        /** Parses the guard's last line: {@code empty CODE [ended] [children]}. */
         static Ending read(String[] words) {
-            return new Ending(Integer.parseInt(words[1]), words.length == 2);
+            List<String> flags = List.of(words);
+            return new Ending(Integer.parseInt(words[1]), !flags.contains("ended"), flags.contains("children"));
+        }
+
+        /** What to tell the user if {@link #killedChildren} is true. */
+        public String killedChildrenWarning() {
+            return "killed child processes that outlived the command"
+                    + (byItself ? "; make the command wait for them, or raise waitForChildren" : "");
         }
     }
 }

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -45,6 +46,8 @@ final class GuardedRun implements GuardedProcess {
     private final AtomicBoolean concluding = new AtomicBoolean();
 
     private final Promise<Ending> ended = Promise.promise();
+    private final Promise<Void> aboutToKillChildren = Promise.promise();
+    private final AtomicBoolean checkingGuard = new AtomicBoolean();
     private GuardTerm term;
     private boolean stopped;
 
@@ -86,6 +89,29 @@ final class GuardedRun implements GuardedProcess {
     public synchronized void extend(GuardTerm newTerm) {
         term = stopped ? new GuardTerm(term.stopAt(), newTerm.killBy()) : newTerm;
         control.until(term);
+        if (checkingGuard.compareAndSet(false, true)) {
+            threads.execute(this::continueStoppedGuard);
+        }
+    }
+
+    /** A stopped guard would never report the command's exit, and the lease would be renewed until the timeout. */
+    private void continueStoppedGuard() {
+        try {
+            if (guard.isAlive() && processes.isStopped(guard.pid())) {
+                boolean continued = GuardTools.works(List.of("/bin/sh", "-c"), List.of("kill -CONT " + guard.pid()));
+                log.warn(
+                        "the guard of run {} was stopped by a signal; {}",
+                        command.runId(),
+                        continued ? "resumed it" : "cannot resume it");
+            }
+        } finally {
+            checkingGuard.set(false);
+        }
+    }
+
+    @Override
+    public Future<Void> aboutToKillChildren() {
+        return aboutToKillChildren.future();
     }
 
     @Override
@@ -126,7 +152,7 @@ final class GuardedRun implements GuardedProcess {
                 hear(line.split(" "));
             }
         } catch (IOException | NumberFormatException e) {
-            log.warn("A guard could not be understood", e);
+            log.warn("cannot read the guard's status", e);
         }
         guardGone();
     }
@@ -138,6 +164,8 @@ final class GuardedRun implements GuardedProcess {
         } else if (words[0].equals("refused")) {
             concluding.set(true);
             firstWord.complete("refused");
+        } else if (words[0].equals("lingering")) {
+            aboutToKillChildren.tryComplete();
         } else if (words[0].equals("empty")) {
             empty(Ending.read(words));
         }
@@ -198,10 +226,11 @@ final class GuardedRun implements GuardedProcess {
             guardGone();
         }
         if (word.equals("refused")) {
-            throw CommandStartException.mishap("Run " + command.runId() + " was not started: its time had passed");
+            throw CommandStartException.mishap(
+                    "run " + command.runId() + " was not started: its lease was about to expire");
         }
         if (!word.equals("started") && ended.future().succeeded()) {
-            throw CommandStartException.mishap("The guard of run " + command.runId() + " did not start its command");
+            throw CommandStartException.mishap("the guard of run " + command.runId() + " did not start its command");
         }
     }
 

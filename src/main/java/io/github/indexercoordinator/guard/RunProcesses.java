@@ -75,7 +75,7 @@ final class RunProcesses {
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         return Future.failedFuture(new UnprovenEndException(
-                "The guard of run " + runId + " is gone, and something of the run may be alive"));
+                "the guard of run " + runId + " has died, and some of the run's processes may still be running"));
     }
 
     /** KILLs what there is, and does not look whether it helped. */
@@ -88,7 +88,7 @@ final class RunProcesses {
                 ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
             }
         } catch (IOException e) {
-            log.debug("Processes of a run could not be ended: {}", e.getMessage());
+            log.debug("cannot kill the processes of a run: {}", e.getMessage());
         }
     }
 
@@ -107,7 +107,7 @@ final class RunProcesses {
         try {
             return alive(sessions).isEmpty();
         } catch (IOException e) {
-            log.debug("The processes of a run cannot be seen: {}", e.getMessage());
+            log.debug("cannot list the processes of a run: {}", e.getMessage());
             return false;
         }
     }
@@ -118,7 +118,7 @@ final class RunProcesses {
             // Sessions found on the way are not kept: in a long run their numbers may come to belong to strangers.
             return new TcpTable(proc).of(alive(new HashSet<>(sessions)));
         } catch (IOException e) {
-            log.debug("The processes of a run cannot be seen: {}", e.getMessage());
+            log.debug("cannot list the processes of a run: {}", e.getMessage());
             return Set.of();
         }
     }
@@ -154,6 +154,10 @@ final class RunProcesses {
             entries.forEach(entry -> pids.add(Long.parseLong(entry.getFileName().toString())));
             return pids;
         }
+    }
+
+    boolean isStopped(long pid) {
+        return stat(pid)[STATE].equals("T");
     }
 
     private boolean marked(long pid) {

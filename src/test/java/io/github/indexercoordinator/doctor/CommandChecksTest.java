@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.doctor;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,6 +59,26 @@ final class CommandChecksTest {
                 .get(0);
         assertEquals(Grade.PROBLEM, finding.grade());
         assertTrue(finding.what().contains("nowhere"), finding::toString);
+    }
+
+    @Test
+    void searchesTheJobsOwnPath() throws Exception {
+        program("rwxr-xr-x");
+        Duration any = Duration.ofSeconds(1);
+        IndexerSettings job = new IndexerSettings(
+                "price", List.of("magento"), root.toString(), any, any, any, any, any, Map.of("PATH", "/none:bin"));
+        assertThat(new CommandChecks("/bin", ME).of(List.of(job)))
+                .extracting(Finding::grade)
+                .containsExactly(Grade.OK);
+    }
+
+    @Test
+    void namesWindowsLineEndings() throws Exception {
+        program("rwxr-xr-x");
+        Files.writeString(root.resolve("bin/magento"), "#!/bin/sh\r\n");
+        Finding finding = look(ME, "bin/magento");
+        assertThat(finding.grade()).isEqualTo(Grade.PROBLEM);
+        assertThat(finding.what()).contains("CRLF");
     }
 
     private void program(String permissions) throws Exception {

@@ -50,8 +50,8 @@ final class SocketClientIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             trigger -q a   | no [{"event":"skipped","reason":"unavailable"}]       | 69 | lock store is unavailable
-            trigger -q a   | ok [{"event":"skipped","reason":"given-up"}]          | 69 | given up
-            trigger -q a   | no [{"event":"trigger-rejected","error":"too many"}]  | 69 | rejected it: too many
+            trigger -q a   | ok [{"event":"skipped","reason":"given-up"}]          | 1  | given up
+            trigger -q a   | no [{"event":"trigger-rejected","error":"too many"}]  | 64 | rejected it: too many
             trigger -q a   | no [{"event":"skipped","reason":"draining"}]          | 78 | no java
             trigger -q a   | error unknown job                                     | 78 | no java
             exec -q a -- x | silent no lock store responds: redis has restarted    | 69 | redis has restarted

@@ -1,10 +1,13 @@
 package io.github.indexercoordinator.guard;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,29 @@ class GuardExitIT {
     }
 
     @Test
+    void jobPathDoesNotAffectTheGuard(@TempDir Path directory) throws Exception {
+        script(directory.resolve("job"), "#!/bin/sh\necho $PATH; /bin/sleep 600 &");
+        script(directory.resolve("grep"), "#!/bin/sh\nexit 1");
+        GuardedShell shell = new GuardedShell()
+                .environment(Map.of("PATH", directory.toString()))
+                .run("job");
+        assertThat(shell.exitCode()).isZero();
+        assertThat(shell.lines).containsExactly(directory.toString());
+    }
+
+    @Test
+    void windowsLineEndingsAreNamed(@TempDir Path directory) throws Exception {
+        script(directory.resolve("job"), "#!/bin/sh\r\necho hello\r\n");
+        GuardedShell shell = new GuardedShell().directory(directory).run("./job");
+        assertThat(shell.exitCode()).isEqualTo(127);
+        assertThat(shell.lines.peek()).contains("./job has Windows (CRLF) line endings");
+    }
+
+    private static void script(Path file, String text) throws IOException {
+        Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
     void runsInItsDirectory(@TempDir Path directory) throws Exception {
         GuardedShell shell = new GuardedShell().directory(directory).sh("pwd -P");
         assertEquals(0, shell.exitCode());
@@ -55,7 +81,7 @@ class GuardExitIT {
     void fileIsNoDirectory(@TempDir Path directory) throws Exception {
         GuardedShell shell = new GuardedShell().directory(Files.createFile(directory.resolve("file")));
         String message = shell.refusal("true");
-        assertTrue(message.contains("is no directory"), message);
+        assertTrue(message.contains("is not a directory"), message);
     }
 
     @Test
@@ -70,7 +96,7 @@ class GuardExitIT {
     void termThatHasPassedStartsNothing(@TempDir Path directory) {
         GuardedShell shell = new GuardedShell().term(GuardedShell.in(Duration.ZERO, Duration.ofSeconds(5)));
         Path trace = directory.resolve("trace");
-        assertTrue(shell.refusal("touch " + trace).contains("time had passed"));
+        assertTrue(shell.refusal("touch " + trace).contains("lease was about to expire"));
         assertTrue(Files.notExists(trace));
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -76,10 +77,23 @@ class GuardLossIT {
     }
 
     @Test
+    void renewalResumesAStoppedGuard() throws Exception {
+        GuardedShell shell = new GuardedShell().sh("trap 'exit 4' TERM; echo $$; while :; do sleep 0.05; done");
+        Waiting.until("its process id", () -> !shell.lines.isEmpty());
+        Signal.send("STOP", HostProcesses.guardOf(shell.runId));
+        Signal.send("TERM", Long.parseLong(shell.lines.element()));
+        Waiting.until("the exit is reported", () -> {
+            shell.process().extend(GuardedShell.in(LONG, LONG));
+            return shell.process().ended().isComplete();
+        });
+        assertThat(shell.ending()).isEqualTo(new GuardedProcess.Ending(4, true));
+    }
+
+    @Test
     void stoppedGuardBlocksNoCaller() throws Exception {
         GuardedShell shell = new GuardedShell()
                 .grace(Duration.ofMillis(300))
-                .sh("echo up; sleep 600")
+                .sh("trap '' TERM; echo up; sleep 600")
                 .awaitLine("up");
         Signal.send("STOP", HostProcesses.guardOf(shell.runId));
         for (int i = 0; i < 20_000; i++) {

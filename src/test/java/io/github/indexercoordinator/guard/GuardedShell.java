@@ -26,6 +26,7 @@ final class GuardedShell {
     final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final GuardLauncher launcher;
     private Duration grace = Duration.ofSeconds(1);
+    private Duration waitForChildren = Duration.ZERO;
     private Optional<Path> directory = Optional.empty();
     private Map<String, String> environment = Map.of();
     private GuardTerm term = in(LONG, LONG);
@@ -62,6 +63,11 @@ final class GuardedShell {
         return this;
     }
 
+    GuardedShell waitForChildren(Duration wait) {
+        waitForChildren = wait;
+        return this;
+    }
+
     GuardedShell directory(Path path) {
         directory = Optional.of(path);
         return this;
@@ -75,7 +81,8 @@ final class GuardedShell {
     @CanIgnoreReturnValue
     GuardedShell run(String... command) throws CommandStartException {
         process = launcher.launch(
-                new GuardedCommand(runId, List.of(command), directory, environment, grace, Streams.CAPTURED),
+                new GuardedCommand(
+                        runId, List.of(command), directory, environment, grace, Streams.CAPTURED, waitForChildren),
                 term,
                 lines::add);
         return this;
@@ -109,6 +116,11 @@ final class GuardedShell {
             throw new AssertionError("said to be ended, but alive: " + alive());
         }
         return code;
+    }
+
+    GuardedProcess.Ending ending() throws Exception {
+        var unused = exitCode();
+        return process().ended().result();
     }
 
     List<Long> alive() {

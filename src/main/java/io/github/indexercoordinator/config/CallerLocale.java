@@ -1,0 +1,27 @@
+package io.github.indexercoordinator.config;
+
+import java.util.Map;
+
+/**
+ * The launcher sets {@code LC_ALL} so that the JVM uses UTF-8, and passes the caller's own setting in a system property.
+ * Commands must get the caller's setting back.
+ */
+public final class CallerLocale {
+    /** {@code LC_ALL=VALUE}; empty if the caller had none; absent without the launcher. */
+    private static final String PROPERTY = "coordinator.callerLocale";
+
+    private CallerLocale() {}
+
+    /** Undoes the launcher's change in a copy of this process's environment. */
+    public static void restore(Map<String, String> environment) {
+        String original = System.getProperty(PROPERTY);
+        if (original == null) {
+            return;
+        }
+        if (original.isEmpty()) {
+            environment.remove("LC_ALL");
+        } else {
+            environment.put("LC_ALL", original.substring(original.indexOf('=') + 1));
+        }
+    }
+}
