@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.guard.CommandStartException;
 import java.io.PrintWriter;
 import java.util.Map;
 import picocli.CommandLine;
@@ -41,6 +42,7 @@ public final class CommandLines {
                 .addSubcommand(new MagentoCommand(root))
                 .addSubcommand(new CompletionCommand(root))
                 .addSubcommand(new CommandLine.HelpCommand())
+                .setExpandAtFiles(false)
                 .setParameterExceptionHandler(new UsageReport())
                 .setExecutionExceptionHandler(new FailureReport(root));
         exec.setEndOfOptionsDelimiter(NO_DELIMITER);
@@ -81,6 +83,10 @@ public final class CommandLines {
             if (failure instanceof CommandFailure expected) {
                 err.println(Terminal.text(expected.getMessage()) + whereToLook(expected));
                 return expected.exitCode();
+            }
+            if (failure instanceof CommandStartException unfitHost) {
+                err.println(Terminal.text(unfitHost.getMessage()));
+                return ExitCode.CONFIGURATION.value();
             }
             return internal(failure, err);
         }

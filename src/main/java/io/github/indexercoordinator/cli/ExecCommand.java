@@ -1,12 +1,13 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.guard.CommandLauncher;
-import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.run.Exec;
+import io.github.indexercoordinator.run.LockTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,24 +27,31 @@ import picocli.CommandLine.Parameters;
 /** {@code exec}: any command under the lock. */
 @Command(
         name = "exec",
-        customSynopsis =
-                "indexer-coordinator exec [-hqvV] [-c FILE] [--wait[=DURATION]] [--conflict-exit-code N] [--group=GROUP]... INDEXER... -- COMMAND...",
+        customSynopsis = {
+            "indexer-coordinator exec [-hqvV] [-c FILE] [--wait[=DURATION]]",
+            "         [--conflict-exit-code N] [--all] [--group=GROUP]...",
+            "         JOB... -- COMMAND..."
+        },
         description = {
-            "Runs a command while holding the locks of indexers. Needs no node.",
-            "It runs as if typed here: same terminal, directory and environment; INT, TERM and HUP reach it."
-                    + " The exit code is its own. If the lock is lost, the command is ended first.",
+            "Runs a command while holding the locks of jobs. Does not need a node.",
+            "The command keeps your standard streams, directory and environment, and receives INT, TERM and HUP."
+                    + " exec exits with the command's exit code. If the lease is lost, the command is stopped."
+                    + " Child processes that outlive the command by more than waitForChildren are killed.",
         })
 final class ExecCommand extends Subcommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
-            paramLabel = "INDEXER",
-            description = "Whose locks to hold, with those of its groups; all or none.")
+            paramLabel = "JOB",
+            description = "Jobs to lock, together with their groups. Takes all locks or none.")
     private List<String> indexers = List.of();
+
+    @Option(names = "--all", description = "Lock every configured job and group.")
+    private boolean all;
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
-            description = "Hold the lock of a group: none of its indexers runs meanwhile. May be repeated.")
+            description = "Lock a group, so that none of its jobs can run. May be repeated.")
     private List<String> groups = List.of();
 
     @Option(
@@ -59,19 +67,18 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     @Option(
             names = "--conflict-exit-code",
             paramLabel = "N",
-            description = "The exit code when somebody else holds the lock. Default: 75, or 124 after --wait.")
+            description = "Exit code if the lock is already held. Default: 75, or 124 after --wait.")
     private @Nullable Integer conflictExitCode;
 
     @Option(
             names = "--resume",
             hidden = true,
-            description = "The token of a run that the node on this host has begun, and which goes on without it.")
+            description = "Take over the lease with this owner token from the local node.")
     private @Nullable String resumed;
 
     @Option(
             names = {"-q", "--quiet"},
-            description =
-                    "Say nothing when somebody else holds the lock, or when a store that is not required does not respond.")
+            description = "Print nothing if the lock is already held or an optional store is down.")
     private boolean quiet;
 
     ExecCommand(CoordinatorCommand root) {
@@ -85,16 +92,19 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         if (!Servers.shared(configuration)) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,
-                    "exec needs a lock that other processes see, and redis.topology is none; configure Redis or MySQL");
+                    "exec needs a shared lock store, but redis.topology is none; configure Redis or MySQL");
         }
-        Optional<CommandLauncher> launcher = resumed == null ? Optional.of(launcher()) : Optional.empty();
+        // Checked first, so that a host that cannot run the command does not take the lock.
+        Optional<CommandLauncher> launcher =
+                resumed == null ? Optional.of(root.host().launchers().create()) : Optional.empty();
         try (CommandLoop loop = new CommandLoop()) {
             return loop.await(() -> new ExecSession(
                             loop,
                             configuration,
                             order,
+                            command,
                             Optional.ofNullable(resumed),
-                            launcher.orElseGet(() -> new RelayedExec(root.host().clock(), loop)),
+                            launcher,
                             root.host().clock(),
                             this::hint,
                             this::note)
@@ -102,35 +112,27 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** Before the lock is taken: who cannot run the command must not keep others from it. */
-    private CommandLauncher launcher() throws CommandFailure {
-        try {
-            return root.host().launchers().create();
-        } catch (CommandStartException e) {
-            throw new CommandFailure(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()));
-        }
-    }
-
     private Exec.Order order(Configuration configuration) throws CommandFailure {
         if (command.isEmpty()) {
-            throw misused("Missing command: exec INDEXER... -- COMMAND...");
+            throw misused("Missing command: exec JOB... -- COMMAND...");
         }
-        if (indexers.isEmpty() && groups.isEmpty()) {
-            throw misused("Missing what to lock: an indexer, or --group=GROUP");
+        LockTarget target = LockTarget.of(configuration, names(configuration));
+        // A resume waits one TTL at most: by then the guard has killed the command.
+        Duration patience = resumed == null ? patience() : target.terms().ttl();
+        return new Exec.Order(target, patience, patience, RunInfo.exec(configuration.node()), resumed != null);
+    }
+
+    private List<String> names(Configuration configuration) throws CommandFailure {
+        List<String> names = new ArrayList<>(NamedIndexers.check(indexers, configuration));
+        NamedIndexers.checkGroups(groups, configuration);
+        groups.forEach(group -> names.add(IndexerSettings.lockName(group)));
+        if (all) {
+            names.addAll(configuration.indexers().keySet());
         }
-        ExecNames wanted = ExecNames.of(configuration, indexers, groups);
-        List<String> names = wanted.locks();
-        // Whose lease ends meanwhile has been ended by its guard.
-        Duration patience = resumed == null ? patience() : wanted.terms().ttl();
-        return new Exec.Order(
-                names,
-                wanted.terms(),
-                configuration.lockKey(names.get(0)),
-                command,
-                patience,
-                patience,
-                RunInfo.exec(configuration.node()),
-                resumed != null);
+        if (names.isEmpty()) {
+            throw misused("Nothing to lock: name a configured job, or use --group=GROUP or --all");
+        }
+        return names;
     }
 
     private int refused(Holder holder) {

@@ -3,8 +3,11 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.Memory;
@@ -12,6 +15,8 @@ import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.Exec.Result;
+import io.github.indexercoordinator.run.ExecMessages;
+import io.github.indexercoordinator.run.WorkHost;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
@@ -24,21 +29,27 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /** {@code exec} from the connection to the exit code. Used on the command's event loop. */
-final class ExecSession implements Exec.Listener {
+final class ExecSession implements Exec.Workload {
     private static final int NOT_STARTED = 127;
 
     private final CommandLoop loop;
     private final Exec.Order order;
+    private final List<String> command;
+    private final Optional<CommandLauncher> launcher;
+    private final BootClock clock;
+    private final ExecMessages messages;
     private final Servers servers;
     private final Exec exec;
     private final Consumer<String> hints;
     private final Consumer<String> alarms;
     private int signalled;
+    private boolean lossReported;
 
     /**
      * One that has not begun.
      *
      * @param resumed the token of a run that goes on here
+     * @param launcher empty if the command is already running
      * @param hints hears that the lock is held, but not in every store
      * @param alarms hears that the lease was lost, and the command is being ended
      */
@@ -46,30 +57,34 @@ final class ExecSession implements Exec.Listener {
             CommandLoop loop,
             Configuration configuration,
             Exec.Order order,
+            List<String> command,
             Optional<String> resumed,
-            CommandLauncher launcher,
+            Optional<CommandLauncher> launcher,
             BootClock clock,
             Consumer<String> hints,
             Consumer<String> alarms) {
         this.loop = loop;
         this.order = order;
+        this.command = command;
+        this.launcher = launcher;
+        this.clock = clock;
+        this.messages = new ExecMessages(order.target().locks());
         this.hints = hints;
         this.alarms = alarms;
         servers = Servers.ofCommand(loop.vertx(), configuration, clock);
         SecureRandom random = new SecureRandom();
         long pid = ProcessHandle.current().pid();
         Iterator<String> token = resumed.stream().iterator();
-        Exec.Host host = new Exec.Host(
-                servers.locks(),
+        WorkHost host = new WorkHost(
+                servers.locks(), servers.sessions(clock), new VertxTimers(loop.vertx()), clock, random, loop::hop);
+        exec = new Exec(
+                order,
+                host,
                 new Memory(),
-                launcher,
-                new VertxTimers(loop.vertx()),
-                clock,
                 InstantSource.system(),
-                random,
                 () -> token.hasNext() ? token.next() : OwnerToken.create(configuration.node(), pid, random),
-                loop::hop);
-        exec = new Exec(order, host, this);
+                this);
+        servers.health().onRecovery(() -> loop.hop(exec::renewNow));
     }
 
     /**
@@ -99,9 +114,14 @@ final class ExecSession implements Exec.Listener {
         if (result instanceof Result.Held held) {
             return Future.succeededFuture(refused.applyAsInt(held.holder()));
         }
-        return result instanceof Result.GivenUp
-                ? Future.succeededFuture(signalled)
-                : Future.failedFuture(new CommandFailure(ExitCode.UNAVAILABLE, silence()));
+        if (result instanceof Result.Unanswered unanswered) {
+            String message = unanswered
+                    .reason()
+                    .map(reason -> "no lock store is available: " + reason)
+                    .orElseGet(this::silence);
+            return Future.failedFuture(new CommandFailure(ExitCode.UNAVAILABLE, message));
+        }
+        return Future.succeededFuture(signalled);
     }
 
     private String silence() {
@@ -109,10 +129,8 @@ final class ExecSession implements Exec.Listener {
         List<String> why = members.stream()
                 .flatMap(member -> servers.health().silence(member.name()).stream())
                 .toList();
-        String who = why.size() < members.size()
-                ? "no lock, for a store that is needed for it does not respond: "
-                : "no lock store responds: ";
-        return who + (why.isEmpty() ? "none within its commandTimeout" : String.join("; ", why));
+        String who = why.size() < members.size() ? "a required lock store is down: " : "no lock store responds: ";
+        return who + (why.isEmpty() ? "no reply within commandTimeout" : String.join("; ", why));
     }
 
     private static Throwable failure(Throwable cause) {
@@ -121,19 +139,40 @@ final class ExecSession implements Exec.Listener {
         }
         if (cause instanceof UnprovenEndException) {
             return new CommandFailure(
-                    ExitCode.INTERNAL, cause.getMessage() + "; the lock is kept until its lease has run out");
+                    ExitCode.INTERNAL, cause.getMessage() + "; the lock is held until its lease expires");
         }
         return cause;
     }
 
     @Override
-    public void missing(String store, List<String> stores) {
-        String why = servers.health().silence(store).orElse("");
-        hints.accept(Exec.missingText(order.names(), store, why, stores));
+    public GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException {
+        if (launcher.isEmpty()) {
+            return new RelayedExec(clock, loop).attach(run.token(), first, exec::signal);
+        }
+        return launcher.get().launch(order.target().command(run, command), first, line -> {});
     }
 
     @Override
-    public void lost(Lease.Loss how) {
-        alarms.accept(Exec.lossText(order.names(), how));
+    public void storeMissing(String store, List<String> others) {
+        hints.accept(messages.storeMissing(store, servers.health().silence(store), others));
+    }
+
+    @Override
+    public void leaseLost(Lease.Loss how) {
+        lossReported = true;
+        alarms.accept(messages.leaseLost(how));
+    }
+
+    @Override
+    public void exited(GuardedProcess.Ending ending) {
+        if (order.resumes()) {
+            return; // the socket client reports these itself
+        }
+        if (!ending.byItself() && !lossReported) {
+            alarms.accept(messages.about("the guard process was terminated, so the command was stopped"));
+        }
+        if (ending.killedChildren()) {
+            alarms.accept(messages.about(ending.killedChildrenWarning()));
+        }
     }
 }

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.trigger.KnownIndexers;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -70,5 +72,18 @@ final class NamedIndexers {
             }
         }
         return named.stream().distinct().toList();
+    }
+
+    /** Throws a {@link CommandFailure} that lists the configured groups if one of these has no job. */
+    static void checkGroups(List<String> groups, Configuration configuration) throws CommandFailure {
+        Set<String> known = new TreeSet<>();
+        configuration.indexers().values().forEach(job -> known.addAll(job.groups()));
+        for (String group : groups) {
+            if (!known.contains(group)) {
+                String choices =
+                        known.isEmpty() ? "no groups are configured" : "configured groups: " + String.join(", ", known);
+                throw new CommandFailure(ExitCode.USAGE, "unknown group \"" + group + "\"; " + choices);
+            }
+        }
     }
 }

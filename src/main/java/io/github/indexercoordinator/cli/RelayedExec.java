@@ -1,8 +1,6 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardTerm;
-import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.RelayedGuard;
 import io.github.indexercoordinator.time.BootClock;
@@ -18,11 +16,10 @@ import java.util.function.Consumer;
  *
  * @param loop where everything of this runs
  */
-record RelayedExec(BootClock clock, CommandLoop loop) implements CommandLauncher {
-    @Override
-    public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output) {
+record RelayedExec(BootClock clock, CommandLoop loop) {
+    GuardedProcess attach(String owner, GuardTerm first, Consumer<String> signals) {
         RelayedGuard guard = new RelayedGuard(System.out::println, clock);
-        guard.extend(first);
+        guard.attach(owner, first, signals);
         Thread reader = new Thread(() -> read(guard), "relay");
         reader.setDaemon(true);
         reader.start();

@@ -81,7 +81,7 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
         if (group.isEmpty()) {
             return NamedIndexers.check(List.of(indexer), configuration).get(0);
         }
-        ExecNames.checkGroups(List.of(group), configuration.indexers().values());
+        NamedIndexers.checkGroups(List.of(group), configuration);
         return IndexerSettings.lockName(group);
     }
 

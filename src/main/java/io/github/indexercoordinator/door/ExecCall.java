@@ -4,23 +4,31 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardTerm;
-import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.RelayedGuard;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.run.Exec;
+import io.github.indexercoordinator.run.ExecMessages;
+import io.github.indexercoordinator.run.LockTarget;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The command {@code exec} without a Java of its own: a small process asks here for the locks, starts the guard, and passes on what that and
  * we say. We renew, and free the locks when the guard has said that nothing of the command is alive. Used from the door's context.
  */
-final class ExecCall implements CommandLauncher, Exec.Listener {
-    private final List<String> names;
+final class ExecCall implements Exec.Workload {
+    private static final Logger LOG = LoggerFactory.getLogger(ExecCall.class);
+
+    private final LockTarget target;
+    private final ExecMessages messages;
     private final boolean resumes;
     private final CommandLauncher guards;
     private final BootClock clock;
@@ -35,8 +43,15 @@ final class ExecCall implements CommandLauncher, Exec.Listener {
      * @param resumes whether the command works already, under the locks of an earlier node
      * @param lines takes each line for that process, without its end
      */
-    ExecCall(List<String> names, boolean resumes, CommandLauncher guards, BootClock clock, Consumer<String> lines) {
-        this.names = List.copyOf(names);
+    ExecCall(
+            LockTarget target,
+            ExecMessages messages,
+            boolean resumes,
+            CommandLauncher guards,
+            BootClock clock,
+            Consumer<String> lines) {
+        this.target = target;
+        this.messages = messages;
         this.resumes = resumes;
         this.guards = guards;
         this.clock = clock;
@@ -45,9 +60,10 @@ final class ExecCall implements CommandLauncher, Exec.Listener {
     }
 
     /** Asks for the locks. */
-    void take(Exec asked) {
+    Future<Exec.Result> take(Exec asked) {
         exec = asked;
         result = asked.run();
+        return result;
     }
 
     /** Completes once the locks are free again, or with why they are not taken. */
@@ -63,30 +79,39 @@ final class ExecCall implements CommandLauncher, Exec.Listener {
     /** Nobody is connected any more. */
     void left() {
         if (!resumes) {
-            requireNonNull(exec).signal("TERM"); // ends the wait for the locks; a command hears nothing of it
+            requireNonNull(exec).cancel();
         }
         guard.gone();
     }
 
     @Override
-    public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output) {
+    public GuardedProcess start(LastRun run, GuardTerm first) {
         if (!resumes) {
             // If it hears nothing for so long, there is time yet to go on without us.
             long patience = first.killBy().minus(clock.now()).dividedBy(2).toSeconds() + 1;
             lines.accept("guard " + patience + "\0"
-                    + String.join("\0", guards.recipe(command)).replace('\n', '\r'));
+                    + String.join("\0", guards.recipe(target.command(run, List.of())))
+                            .replace('\n', '\r'));
         }
-        guard.extend(first);
+        guard.attach(run.token(), first, requireNonNull(exec)::signal);
         return guard;
     }
 
     @Override
-    public void missing(String store, List<String> holding) {
-        lines.accept("hint " + Exec.missingText(names, store, "", holding));
+    public void storeMissing(String store, List<String> others) {
+        lines.accept("hint " + messages.storeMissing(store, Optional.empty(), others));
     }
 
     @Override
-    public void lost(Lease.Loss how) {
-        lines.accept("note " + Exec.lossText(names, how));
+    public void leaseLost(Lease.Loss how) {
+        lines.accept("note " + messages.leaseLost(how));
+    }
+
+    @Override
+    public void exited(GuardedProcess.Ending ending) {
+        if (ending.killedChildren()) {
+            LOG.atWarn().addKeyValue("indexer", target.primary()).log(ending.killedChildrenWarning());
+            lines.accept("note " + messages.about(ending.killedChildrenWarning()));
+        }
     }
 }

@@ -1,9 +1,8 @@
 package io.github.indexercoordinator.door;
 
-import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardTerm;
-import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.time.BootClock;
@@ -13,7 +12,6 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,11 +20,11 @@ import org.slf4j.LoggerFactory;
  * The locks of one program: an {@code exec} whose command is the program itself. Nobody ends it in time, so it is told until when it
  * may work, and counts as at work until then. Used from the door's context.
  */
-final class Hold implements CommandLauncher, GuardedProcess, Exec.Listener {
+final class Hold implements Exec.Workload, GuardedProcess {
     private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
 
     private final List<String> names;
-    private final Optional<LocalProcess> process;
+    private final Optional<ClientIdentity> client;
     private final HoldFiles files;
     private final Timers timers;
     private final BootClock clock;
@@ -39,23 +37,24 @@ final class Hold implements CommandLauncher, GuardedProcess, Exec.Listener {
     private Duration until = Duration.ZERO;
     private boolean lost;
 
-    /** @param process whose it is, if that is known: then it outlives this node */
-    Hold(List<String> names, Optional<LocalProcess> process, HoldFiles files, Timers timers, BootClock clock) {
+    /** @param client if it is known, the locks survive a node restart */
+    Hold(List<String> names, Optional<ClientIdentity> client, HoldFiles files, Timers timers, BootClock clock) {
         this.names = List.copyOf(names);
-        this.process = process;
+        this.client = client;
         this.files = files;
         this.timers = timers;
         this.clock = clock;
     }
 
     /** Asks for the locks. */
-    void take(Exec asked) {
+    Future<Exec.Result> take(Exec asked) {
         exec = asked;
         result = asked.run().onComplete(end -> {
-            if (taken.future().isComplete()) {
-                files.forget(token);
+            if (taken.future().isComplete() && client.isPresent()) {
+                files.delete(token);
             }
         });
+        return result;
     }
 
     /** Completes once the locks are taken, or with why they are not. */
@@ -76,8 +75,8 @@ final class Hold implements CommandLauncher, GuardedProcess, Exec.Listener {
         return names;
     }
 
-    Optional<LocalProcess> process() {
-        return process;
+    Optional<ClientIdentity> client() {
+        return client;
     }
 
     /** The number of the run, larger than those of all runs before it. */
@@ -101,9 +100,9 @@ final class Hold implements CommandLauncher, GuardedProcess, Exec.Listener {
     }
 
     @Override
-    public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output) {
-        token = command.environment().getOrDefault("INDEXER_LOCK_OWNER", "");
-        fence = command.environment().getOrDefault("INDEXER_FENCE", "");
+    public GuardedProcess start(LastRun run, GuardTerm first) {
+        token = run.token();
+        fence = Long.toString(run.fence());
         extend(first);
         taken.complete();
         return this;
@@ -112,8 +111,7 @@ final class Hold implements CommandLauncher, GuardedProcess, Exec.Listener {
     @Override
     public void extend(GuardTerm term) {
         until = term.killBy();
-        process.ifPresent(
-                of -> files.remember(new HoldFiles.Entry(names, token, until, of.pid(), of.connection(), of.start())));
+        client.ifPresent(identity -> files.save(new HoldFiles.Entry(names, token, until, identity)));
     }
 
     /** The lease is lost. The program may not know yet: it works until the moment that it was told. */
@@ -129,14 +127,11 @@ final class Hold implements CommandLauncher, GuardedProcess, Exec.Listener {
     }
 
     @Override
-    public void missing(String store, List<String> stores) {}
-
-    @Override
-    public void lost(Lease.Loss how) {
+    public void leaseLost(Lease.Loss how) {
         LOG.atWarn()
                 .addKeyValue("indexer", names.get(0))
                 .addKeyValue("cause", how)
-                .log("a program of this host has lost its lock");
+                .log("a socket client has lost its lock");
     }
 
     @Override

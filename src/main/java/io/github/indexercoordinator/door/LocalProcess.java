@@ -9,16 +9,15 @@ import java.util.Optional;
 /**
  * A process of this host.
  *
- * @param connection which of its connections is meant; empty where it has one
  * @param start when it began, in ticks since boot: a later process of the same number has another
  * @param user who owns it
  * @param name at most 15 characters, as the process has chosen it
  */
-record LocalProcess(long pid, String connection, long start, String user, String name) {
+record LocalProcess(long pid, long start, String user, String name) {
     private static final int START = 19;
 
     /** The living process of this number, if there is one that we may see. */
-    static Optional<LocalProcess> of(long pid, String connection) {
+    static Optional<LocalProcess> of(long pid) {
         Path folder = Path.of("/proc", Long.toString(pid));
         try {
             // Its name stands in brackets, and may have some itself.
@@ -30,21 +29,11 @@ record LocalProcess(long pid, String connection, long start, String user, String
                     ? Optional.empty()
                     : Optional.of(new LocalProcess(
                             pid,
-                            connection,
                             Long.parseLong(fields[START]),
                             Files.getOwner(folder).getName(),
                             stat.substring(stat.indexOf('(') + 1, end)));
         } catch (IOException gone) {
             return Optional.empty();
         }
-    }
-
-    boolean lives() {
-        return of(pid, connection).filter(this::same).isPresent();
-    }
-
-    /** It may have another name by now. */
-    boolean same(LocalProcess other) {
-        return pid == other.pid && connection.equals(other.connection) && start == other.start;
     }
 }

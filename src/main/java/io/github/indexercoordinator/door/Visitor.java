@@ -2,15 +2,15 @@ package io.github.indexercoordinator.door;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.PrintableText;
-import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.run.Exec.Result;
+import io.github.indexercoordinator.trigger.TriggerDecisions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.parsetools.RecordParser;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -28,18 +28,33 @@ final class Visitor {
     private final NetSocket socket;
     private final String user;
     private final DoorVerticle door;
+    private final SocketLocks locks;
+    private final OrphanedHolds orphans;
+    private final Lifelines lifelines;
     private Future<?> last = Future.succeededFuture();
     private int waiting;
-    private Optional<LocalProcess> process = Optional.empty();
+    private Optional<ClientIdentity> client = Optional.empty();
+    private String program;
+    private String lifeline = "";
     private @Nullable Hold hold;
     private @Nullable ExecCall call;
     private boolean gone;
 
     /** @param user who is connected, as the kernel says */
-    Visitor(NetSocket socket, String user, DoorVerticle door) {
+    Visitor(
+            NetSocket socket,
+            String user,
+            DoorVerticle door,
+            SocketLocks locks,
+            OrphanedHolds orphans,
+            Lifelines lifelines) {
         this.socket = socket;
         this.user = user;
         this.door = door;
+        this.locks = locks;
+        this.orphans = orphans;
+        this.lifelines = lifelines;
+        this.program = "of " + user;
     }
 
     void listen() {
@@ -60,6 +75,7 @@ final class Visitor {
     /** The connection is closed: its locks are free. */
     void left() {
         gone = true;
+        lifelines.remove(lifeline);
         if (call != null) {
             call.left();
         }
@@ -90,7 +106,7 @@ final class Visitor {
 
     private Future<String> answer(String what, String rest) {
         if (gone) {
-            return Future.failedFuture("nobody is there");
+            return Future.failedFuture("the client has disconnected");
         }
         try {
             return switch (what) {
@@ -107,24 +123,32 @@ final class Visitor {
                 case "page" -> page(List.of(rest.split("\\s+")));
                 case "status" -> door.status(rest).map(status -> OK + " " + status);
                 default ->
-                    Future.failedFuture("lock, held, unlock, process, trigger, status or page, not \""
-                            + PrintableText.excerpt(what) + "\"");
+                    Future.failedFuture("unknown request \"" + PrintableText.excerpt(what)
+                            + "\"; use lock, held, unlock, process, trigger, status or page");
             };
         } catch (NumberFormatException e) {
-            return Future.failedFuture("no number: " + e.getMessage());
+            return Future.failedFuture(what + " needs a number as its first argument");
+        } catch (IOException e) {
+            return Future.failedFuture("cannot create a lifeline next to the socket: " + e);
         }
     }
 
-    /** Who was connected to the node before this one still has what it had. */
-    private Future<String> process(String[] words) {
-        process = LocalProcess.of(Long.parseLong(words[0]), words.length > 1 ? words[1] : "")
-                .filter(found -> found.user().equals(user));
-        if (process.isEmpty()) {
-            return Future.failedFuture(user + " has no process " + words[0] + " on this host");
+    /** Identifies the client, and gives it back the locks that it held before the node restarted. */
+    private Future<String> process(String[] words) throws IOException {
+        ClientIdentity identity = ClientIdentity.of(Long.parseLong(words[0]), words.length > 1 ? words[1] : "", user);
+        Optional<Hold> adopted = hold == null ? orphans.adopt(identity) : Optional.empty();
+        if (adopted.isPresent()) {
+            hold = adopted.get();
+            lifelines.remove(lifeline);
+            lifeline = hold.client().orElseThrow().lifeline();
         }
-        Optional<Hold> before = hold == null ? door.adopt(process.get()) : Optional.empty();
-        before.ifPresent(found -> hold = found);
-        return before.map(found -> found.answer().map(OK)).orElseGet(() -> Future.succeededFuture(OK));
+        if (!identity.visible() && lifeline.isEmpty()) {
+            lifeline = lifelines.create();
+        }
+        client = Optional.of(identity.withLifeline(lifeline));
+        program = identity.describe();
+        String reply = identity.visible() ? OK : OK + " lifeline " + lifeline;
+        return adopted.map(found -> found.answer().map(reply)).orElseGet(() -> Future.succeededFuture(reply));
     }
 
     private Future<String> lock(List<String> words) {
@@ -134,14 +158,14 @@ final class Visitor {
         if (hold != null && hold.held()) {
             return hold.names().containsAll(names)
                     ? Future.succeededFuture(held())
-                    : Future.failedFuture("this connection holds " + String.join(", ", hold.names())
-                            + " already: ask for all names at once, or connect once more");
+                    : Future.failedFuture("this connection already holds " + String.join(", ", hold.names())
+                            + "; lock all names at once, or open another connection");
         }
         return unlock().compose(free -> {
             if (gone) {
-                return Future.failedFuture("nobody is there");
+                return Future.failedFuture("the client has disconnected");
             }
-            Hold asked = door.ask(names, patience, process, user);
+            Hold asked = locks.lock(names, patience, client, program);
             hold = asked;
             return asked.answer().map(refusal -> refusal.map(Visitor::refused).orElseGet(() -> held()));
         });
@@ -156,7 +180,7 @@ final class Visitor {
     /** Answered when the command has ended. Until then each line here is for its guard, or from it. */
     private Future<String> exec(List<String> names, Optional<String> resumed) {
         ExecCall asked =
-                door.exec(names, resumed, line -> socket.write(line + "\n").onFailure(gone -> {}));
+                locks.exec(names, resumed, line -> socket.write(line + "\n").onFailure(gone -> {}));
         call = asked;
         return asked.result()
                 .map(result -> result instanceof Result.Ended ? OK : refused(result))
@@ -167,23 +191,15 @@ final class Visitor {
     private Future<String> resume(List<String> words) {
         return user.equals(System.getProperty("user.name"))
                 ? exec(words.subList(1, words.size()), Optional.of(words.get(0)))
-                : Future.failedFuture("only the user of the node resumes a command");
+                : Future.failedFuture("only the node's user can resume a command");
     }
 
     private Future<String> trigger(List<String> words) {
         Duration slot = Duration.ofSeconds(Long.parseLong(words.get(0)));
         return door.trigger(names(words), slot).map(decisions -> {
-            boolean heard = decisions.stream().allMatch(Visitor::leadsToRun);
+            boolean heard = decisions.stream().allMatch(TriggerDecisions::confirms);
             return (heard ? OK : NO) + " " + new JsonArray(decisions).encode();
         });
-    }
-
-    /** Whether what was asked for is done, by this node or another. */
-    private static boolean leadsToRun(JsonObject decision) {
-        return decision.containsKey("event")
-                && !"trigger-rejected".equals(decision.getString("event"))
-                && !SkipReason.UNAVAILABLE.label().equals(decision.getString("reason"))
-                && !SkipReason.DRAINING.label().equals(decision.getString("reason"));
     }
 
     /** Behind a number. */
@@ -192,7 +208,11 @@ final class Visitor {
     }
 
     private static String refused(Result why) {
-        return why instanceof Result.Held held ? NO + " " + text(held.holder()) : "silent no lock store responds";
+        if (why instanceof Result.Held held) {
+            return NO + " " + text(held.holder());
+        }
+        Optional<String> reason = why instanceof Result.Unanswered unanswered ? unanswered.reason() : Optional.empty();
+        return "silent no lock store responds" + reason.map(text -> ": " + text).orElse("");
     }
 
     /** {@code price is held by web2 for 53 s}. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Which lock stores respond, since when, and why not. May be used from any thread. */
@@ -20,6 +21,7 @@ public final class StoreHealth {
     private final Listener listener;
     private final Map<String, Seen> stores = new ConcurrentHashMap<>();
     private final Map<String, Promise<Void>> firsts = new ConcurrentHashMap<>();
+    private final List<Runnable> recoveryActions = new CopyOnWriteArrayList<>();
 
     /**
      * How a store fares.
@@ -67,8 +69,14 @@ public final class StoreHealth {
         @Nullable Seen before = stores.put(store, new Seen(true, now(), Optional.empty()));
         first(store).tryComplete();
         if (before != null && !before.responds()) {
+            recoveryActions.forEach(Runnable::run);
             listener.up(store);
         }
+    }
+
+    /** Runs an action, on any thread, each time a store that was down comes back. */
+    public void onRecovery(Runnable action) {
+        recoveryActions.add(action);
     }
 
     private void silent(String store, LinkFailure cause) {

@@ -316,9 +316,10 @@ final class Node implements Readiness, StoreHealth.Listener {
         return configuration
                 .door()
                 .map(settings -> new DoorVerticle(
-                        configuration,
+                        live,
                         settings,
-                        doorServers.locks(),
+                        new DoorVerticle.Stores(
+                                doorServers.locks(), doorServers.health(), doorServers.sessions(host.clock())),
                         host.launcher(),
                         host.clock(),
                         parser,

@@ -349,7 +349,7 @@ public final class Servers {
     }
 
     /** What commands may leave in MySQL, and the means to end it; empty where none is configured. */
-    Optional<DatabaseSessions> sessions(BootClock clock) {
+    public Optional<DatabaseSessions> sessions(BootClock clock) {
         return mysql.map(store -> new MysqlSessions(vertx, store.link(), clock, magentosUser()));
     }
 

@@ -1,333 +1,325 @@
 package io.github.indexercoordinator.run;
 
-import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunOutcome;
-import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
-import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
-import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockStores.Member;
+import io.github.indexercoordinator.lock.LockWaiter;
 import io.github.indexercoordinator.lock.Memory;
-import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.lock.Race.Contest;
 import io.github.indexercoordinator.lock.Race.Grant;
 import io.github.indexercoordinator.lock.Race.Outcome;
 import io.github.indexercoordinator.lock.RunInfo;
-import io.github.indexercoordinator.time.BootClock;
-import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any command under locks, with this process's own terminal, input and output: {@code exec}. A run that wants nothing and settles
- * nothing: what is asked for meanwhile waits for its end. Needs no node. For one use, from one context.
+ * Waits for locks on behalf of {@code exec} or a socket client, and then runs the caller's work as {@link LeasedWork}.
+ * It does not count as a run of the job: triggers that arrive meanwhile stay pending. Single use, on the host's context.
  */
 public final class Exec implements Lease.Listener {
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    // The lock stays idle until the request that is next in line notices the release, so that request polls faster.
+    private static final Duration MIN_FAST_POLL = Duration.ofMillis(2);
+    private static final Duration MAX_FAST_POLL = Duration.ofMillis(200);
 
     private final Order order;
-    private final Host host;
-    private final Listener listener;
+    private final WorkHost host;
+    private final Memory memory;
+    private final InstantSource wallClock;
+    private final Workload workload;
     private final RunEvents events;
     private final Contest contest;
-    private final Memory memory;
+    private final LockWaiter waiter;
     private final Race race;
     private final Promise<Result> result = Promise.promise();
-    private @Nullable Lease lease;
-    private @Nullable GuardedProcess process;
-    private boolean lost;
-    private boolean givenUp;
-    private boolean asking;
-    /** When enough stores have responded last, or were asked first. */
-    private Duration heard = Duration.ZERO;
+    private @Nullable LeasedWork work;
+    private boolean leaseLost;
+    private boolean cancelled;
+    private boolean racing;
+    private Duration deadline = Duration.ZERO;
+    private Duration lastResponse = Duration.ZERO;
+    private Duration refreshReservationAt = Duration.ZERO;
+    private Duration fastPoll = MIN_FAST_POLL;
 
     /**
-     * What is to be done.
+     * A request for locks.
      *
-     * @param names of the locks, the first of which remembers the run
-     * @param terms whose lease terms are kept to
-     * @param lockKey the key of the first lock
-     * @param patience how long to wait for the locks; zero: not at all
-     * @param silence how long of it not enough stores may respond
-     * @param info who runs it, for people
-     * @param resumes whether it goes on with the run of the first token that the host makes, which an earlier process has begun
+     * @param patience how long to wait for them
+     * @param silence how long to keep waiting while the lock stores are down
+     * @param resumes whether to continue the run that an earlier process started under the first token
      */
-    public record Order(
-            List<String> names,
-            IndexerSettings terms,
-            String lockKey,
-            List<String> command,
-            Duration patience,
-            Duration silence,
-            RunInfo info,
-            boolean resumes) {
-        public Order {
-            names = List.copyOf(names);
-            command = List.copyOf(command);
-        }
+    public record Order(LockTarget target, Duration patience, Duration silence, RunInfo info, boolean resumes) {}
+
+    /** What runs under the locks. */
+    public interface Workload {
+        /** Starts the work, or attaches to it if the order resumes a run. */
+        GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException;
+
+        /** Reports that the locks were granted by the other stores only. */
+        default void storeMissing(String store, List<String> others) {}
+
+        /** Reports that the lease is lost, just before the work is stopped. */
+        default void leaseLost(Lease.Loss how) {}
+
+        /** Reports that all of the work's processes have exited, before the locks are released. */
+        default void exited(Ending ending) {}
     }
 
-    /**
-     * What it needs of the machine.
-     *
-     * @param memory what is known of the first lock; used again for its next run, that needs one question less
-     * @param context runs what comes from other threads where everything of this runs
-     */
-    public record Host(
-            LockStores stores,
-            Memory memory,
-            CommandLauncher launcher,
-            Timers timers,
-            BootClock clock,
-            InstantSource wallClock,
-            RandomGenerator random,
-            Supplier<String> tokens,
-            Executor context) {}
-
-    /** Hears what goes on beside the command. */
-    public interface Listener {
-        /** The locks are held in these stores, and not in this one. */
-        void missing(String store, List<String> stores);
-
-        /** The lease is lost, and the command is being ended. */
-        void lost(Lease.Loss how);
-    }
-
-    /** What came of it. */
+    /** How the request ended. */
     public sealed interface Result {
-        /** The command has ended, and the locks are free. */
+        /** The work has ended and the locks are released. */
         record Ended(int exitCode, boolean leaseLost) implements Result {}
 
-        /** Somebody else has a lock, to the end of our patience. */
+        /** Another holder still had a lock when the wait ended. */
         record Held(Holder holder) implements Result {}
 
-        /** Not enough lock stores respond. */
-        record Unanswered() implements Result {}
+        /** Too few lock stores can grant a lock. There is a reason if they are up but recovering. */
+        record Unanswered(Optional<String> reason) implements Result {}
 
-        /** A signal has ended the wait for the locks. */
+        /** The wait was cancelled. */
         record GivenUp() implements Result {}
     }
 
-    public Exec(Order order, Host host, Listener listener) {
+    /** @param memory what this process knows about the primary lock from earlier requests */
+    public Exec(
+            Order order,
+            WorkHost host,
+            Memory memory,
+            InstantSource wallClock,
+            Supplier<String> tokens,
+            Workload workload) {
         this.order = order;
         this.host = host;
-        events = new RunEvents(
-                order.names(), order.terms().ttl(), new EventJson(order.info().node()), host.wallClock());
-        this.listener = listener;
-        memory = host.memory();
+        this.memory = memory;
+        this.wallClock = wallClock;
+        this.workload = workload;
+        List<String> locks = order.target().locks();
+        LockTarget.LeaseTerms terms = order.target().terms();
+        events = new RunEvents(locks, terms.ttl(), new EventJson(order.info().node()), wallClock);
         contest = new Contest(
-                order.names(),
-                order.terms().ttl(),
-                order.terms().heartbeat(),
-                GuardTerm.stoppingTime(order.terms().killGrace()),
-                true,
+                locks,
+                terms.ttl(),
+                terms.heartbeat(),
+                GuardTerm.stoppingTime(terms.killGrace()),
+                /* patient= */ true,
                 events);
-        race = new Race(
-                contest,
-                host.stores(),
-                memory,
-                (ledger, asks, sight, token) -> order.resumes()
-                        ? Decision.resume(ledger, sight, token)
-                        : Decision.exec(ledger, sight, info(sight.clock()), token),
-                host.tokens(),
-                host.timers(),
-                host.clock(),
-                host.random());
-    }
-
-    private RunInfo info(long clock) {
-        return order.info().startedAt(clock / 1000);
+        waiter = new LockWaiter(host.stores(), terms.ttl());
+        Race.Rule rule = (ledger, asks, sight, token) -> order.resumes()
+                ? Decision.resume(ledger, sight, token)
+                : waiter.decide(ledger, sight, order.info().startedAt(sight.clock() / 1000), token);
+        race = new Race(contest, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
     }
 
     /**
-     * Waits for the locks as long as it may, runs the command, and frees them. Fails with a {@link CommandStartException} when there is
-     * no command to run, with {@link io.github.indexercoordinator.guard.UnprovenEndException} when its end cannot be shown: then the
-     * locks run out by themselves.
+     * Waits for the locks, runs the work and releases them. Fails with {@link CommandStartException} if the work could
+     * not be started. After any other failure the work may still be running, and the locks are left to expire.
      */
     public Future<Result> run() {
-        heard = host.clock().now();
-        ask(heard.plus(order.patience()));
+        lastResponse = host.clock().now();
+        deadline = lastResponse.plus(order.patience());
+        acquire();
         return result.future();
     }
 
-    private void ask(Duration end) {
-        if (givenUp) {
+    /** Stops waiting for the locks. Does nothing once they are granted. */
+    public void cancel() {
+        if (work == null && !cancelled && !result.future().isComplete()) {
+            cancelled = true;
+            if (!racing) {
+                giveUp(new Result.GivenUp());
+            }
+        }
+    }
+
+    /** Sends a signal, such as {@code INT}, to the work. Before the grant, cancels the wait. */
+    public void signal(String name) {
+        if (work == null) {
+            cancel();
+        } else {
+            work.signal(name);
+        }
+    }
+
+    /** Renews without waiting for the next heartbeat, because a store has reconnected and may have lost the locks. */
+    public void renewNow() {
+        if (work != null) {
+            work.renewNow();
+        }
+    }
+
+    private void acquire() {
+        if (cancelled) {
             return;
         }
-        asking = true;
+        racing = true;
         race.run(List::of, () -> false).onSuccess(outcome -> {
-            asking = false;
-            Duration now = host.clock().now();
-            boolean silent = outcome instanceof Outcome.Unanswered unanswered && !unanswered.forgotten();
-            heard = silent ? heard : now;
-            Duration left = shorter(end, heard.plus(order.silence())).minus(now);
+            racing = false;
             if (outcome instanceof Outcome.Granted granted) {
                 begin(granted.grant());
-            } else if (givenUp) {
-                free();
-            } else if (left.isNegative() || left.isZero()) {
-                refused(outcome);
-            } else {
-                host.timers().after(shorter(pause(outcome), left), () -> ask(end));
+            } else if (cancelled) {
+                giveUp(new Result.GivenUp());
+            } else if (outcome instanceof Outcome.Refused refused) {
+                refused(refused);
+            } else if (outcome instanceof Outcome.Unanswered unanswered) {
+                unanswered(unanswered);
             }
         });
     }
 
-    private void refused(Outcome outcome) {
-        Optional<Holder> holder = outcome instanceof Outcome.Refused refused ? refused.holder() : Optional.empty();
-        race.giveUp()
-                .onSuccess(free ->
-                        result.tryComplete(holder.<Result>map(Result.Held::new).orElseGet(Result.Unanswered::new)));
+    private void unanswered(Outcome.Unanswered outcome) {
+        Optional<String> reason = Optional.empty();
+        if (outcome.forgotten()) {
+            lastResponse = host.clock().now();
+            reason = Optional.of("a lock store has restarted or lost its data;"
+                    + " new locks must wait up to one TTL so that current holders can renew");
+        }
+        Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.silence())));
+        if (left.isZero()) {
+            giveUp(new Result.Unanswered(reason));
+        } else {
+            retryIn(shorter(slowPoll(), left));
+        }
     }
 
-    /** A release can be seen by looking only; not all look in the same moment. */
-    private Duration pause(Outcome outcome) {
-        Duration usual = Duration.ofMillis(
-                (long) (BETWEEN_LOOKS.toMillis() * (0.75 + host.random().nextDouble() / 2)));
-        return outcome instanceof Outcome.Refused refused
-                ? shorter(usual, refused.left().plusMillis(1))
-                : usual;
+    private void refused(Outcome.Refused outcome) {
+        lastResponse = host.clock().now();
+        Duration left = timeUntil(deadline);
+        if (waiter.yielding()) {
+            retryIn(nextFastPoll()); // even past the deadline, because a lock without a holder is never refused
+        } else if (left.isZero()) {
+            giveUp(outcome.holder()
+                    .<Result>map(Result.Held::new)
+                    .orElseGet(() -> new Result.Unanswered(Optional.empty())));
+        } else if (order.resumes() || outcome.holder().isEmpty()) {
+            retryIn(shorter(slowPoll(), left));
+        } else {
+            Duration latest =
+                    shorter(deadline, lastResponse.plus(outcome.left()).plusMillis(1));
+            isNextInLine(outcome.holder().get(), left)
+                    .onSuccess(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(latest))));
+        }
     }
 
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+    private Future<Boolean> isNextInLine(Holder holder, Duration patience) {
+        Duration now = host.clock().now();
+        if (now.compareTo(refreshReservationAt) < 0) {
+            return Future.succeededFuture(true);
+        }
+        return waiter.reserve(order.target().ledgersOf(holder.name()), patience).map(reserved -> {
+            if (reserved) {
+                refreshReservationAt = now.plus(LockWaiter.RESERVATION_TTL.dividedBy(2));
+            } else {
+                fastPoll = MIN_FAST_POLL;
+            }
+            return reserved;
+        });
+    }
+
+    private Duration nextFastPoll() {
+        fastPoll = shorter(fastPoll.multipliedBy(2), MAX_FAST_POLL);
+        return fastPoll;
+    }
+
+    /** Jitter keeps waiters from polling in step. */
+    private Duration slowPoll() {
+        return Duration.ofMillis(
+                (long) (POLL_INTERVAL.toMillis() * (0.75 + host.random().nextDouble() / 2)));
+    }
+
+    private void retryIn(Duration delay) {
+        host.timers().after(delay, this::acquire);
+    }
+
+    private void giveUp(Result why) {
+        race.giveUp().onSuccess(free -> result.tryComplete(why));
     }
 
     private void begin(Grant grant) {
-        Lease held = new Lease(contest, grant, host.stores(), memory, host.timers(), host.clock(), host.random(), this);
-        lease = held;
-        held.start();
-        List<String> stores = held.heldIn();
-        host.stores().members().stream()
-                .map(Member::name)
-                .filter(store -> !stores.contains(store))
-                .forEach(store -> listener.missing(store, stores));
-        Duration begun = host.clock().now().minus(worked(grant.run()));
-        if (givenUp) {
-            release(held, grant.run(), RunOutcome.INTERRUPTED, Optional.empty(), Duration.ZERO)
+        LastRun run = grant.run();
+        LeasedWork leased =
+                new LeasedWork(contest, grant, memory, order.target().terms().killGrace(), host, this);
+        work = leased;
+        leased.startRenewing();
+        if (cancelled) {
+            release(leased, run, RunOutcome.INTERRUPTED, Optional.empty(), Duration.ZERO)
                     .onSuccess(free -> result.tryComplete(new Result.GivenUp()));
             return;
         }
-        try {
-            GuardedProcess started = host.launcher()
-                    .launch(
-                            command(grant.run()),
-                            GuardTerm.of(held.until(), order.terms().killGrace()),
-                            line -> {});
-            process = started;
-            started.ended()
-                    .onComplete(ending -> host.context().execute(() -> {
-                        if (ending.failed()) {
-                            held.letRunOut();
-                            result.tryFail(ending.cause());
-                        } else {
-                            ended(held, grant.run(), begun, ending.result());
-                        }
-                    }));
-        } catch (CommandStartException notStarted) {
-            release(held, grant.run(), RunOutcome.FAILED, Optional.empty(), Duration.ZERO)
-                    .onSuccess(free -> result.tryFail(notStarted));
-        }
+        List<String> stores = leased.stores();
+        host.stores().members().stream()
+                .map(Member::name)
+                .filter(store -> !stores.contains(store))
+                .forEach(store -> workload.storeMissing(store, stores));
+        Duration begun = host.clock().now().minus(workedBeforeResume(run));
+        leased.launch(first -> workload.start(run, first)).onComplete(ending -> {
+            if (ending.succeeded()) {
+                ended(leased, run, ending.result(), host.clock().now().minus(begun));
+            } else if (ending.cause() instanceof CommandStartException) {
+                release(leased, run, RunOutcome.FAILED, Optional.empty(), Duration.ZERO)
+                        .onSuccess(free -> result.tryFail(ending.cause()));
+            } else {
+                result.tryFail(ending.cause());
+            }
+        });
     }
 
-    /** How long the run had worked before this process took it over. */
-    private Duration worked(LastRun run) {
-        long millis = host.wallClock().millis() - run.info().startedAt();
+    private Duration workedBeforeResume(LastRun run) {
+        long millis = wallClock.millis() - run.info().startedAt();
         return Duration.ofMillis(order.resumes() ? Math.max(0, millis) : 0);
     }
 
-    private GuardedCommand command(LastRun run) {
-        return new GuardedCommand(
-                OwnerToken.runId(run.token()),
-                order.command(),
-                Optional.empty(),
-                CommandEnvironment.of(order.names().get(0), run, order.lockKey()),
-                order.terms().killGrace(),
-                GuardedCommand.Streams.INHERITED);
-    }
-
-    private void ended(Lease held, LastRun run, Duration begun, GuardedProcess.Ending ending) {
-        // After a stop of this process the guard has ended it, being the only one awake.
-        boolean byLoss = lost || !ending.byItself();
-        RunOutcome outcome =
-                byLoss ? RunOutcome.LOCK_LOST : ending.exitCode() == 0 ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
-        Duration worked = host.clock().now().minus(begun);
-        release(held, run, outcome, Optional.of(RunResult.of(ending.exitCode())), worked)
-                .onSuccess(free -> result.tryComplete(new Result.Ended(ending.exitCode(), byLoss)));
+    private void ended(LeasedWork leased, LastRun run, Ending ending, Duration worked) {
+        workload.exited(ending);
+        boolean stopped = leaseLost || !ending.byItself();
+        RunOutcome byExitCode = ending.exitCode() == 0 ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
+        RunOutcome outcome = stopped ? RunOutcome.LOCK_LOST : byExitCode;
+        release(leased, run, outcome, Optional.of(RunResult.of(ending.exitCode())), worked)
+                .onSuccess(free -> result.tryComplete(new Result.Ended(ending.exitCode(), stopped)));
     }
 
     private Future<Boolean> release(
-            Lease held, LastRun run, RunOutcome outcome, Optional<RunResult> came, Duration worked) {
-        LastRun over = run.over(outcome.label(), host.wallClock().millis());
-        return held.release(
-                ledger -> ledger.ended(over, false),
-                events.announcement(
-                        run, events.released(run, held.heldIn(), outcome, came, worked, worked, Optional.empty())));
-    }
-
-    private void free() {
-        race.giveUp().onSuccess(free -> result.tryComplete(new Result.GivenUp()));
-    }
-
-    /**
-     * Says that the locks are held, but not in every store.
-     *
-     * @param why the store does not respond; may be empty
-     * @param stores that hold them
-     */
-    public static String missingText(List<String> names, String store, String why, List<String> stores) {
-        return store + " does not respond" + (why.isEmpty() ? "" : " (" + why + ")") + "; " + String.join(", ", names)
-                + ": held in " + String.join(", ", stores) + " alone";
-    }
-
-    /** Says that the command is being ended, and why. */
-    public static String lossText(List<String> names, Lease.Loss how) {
-        return String.join(", ", names) + ": the lease is lost ("
-                + how.name().toLowerCase(Locale.ROOT).replace('_', ' ') + "); the command is being ended";
-    }
-
-    /** Passes a signal on to the command, {@code INT}; while there is none, nobody waits for the locks any more. */
-    public void signal(String name) {
-        if (process != null) {
-            process.signal(name);
-        } else if (lease == null) {
-            givenUp = true;
-            if (!asking) {
-                free();
-            }
-        }
+            LeasedWork leased, LastRun run, RunOutcome outcome, Optional<RunResult> exit, Duration worked) {
+        return leased.finish().compose(safe -> {
+            LastRun over = run.over(outcome.label(), wallClock.millis());
+            CoordinatorEvent event = events.released(
+                    run, leased.stores(), outcome, exit, worked, worked, Optional.empty(), leased.killedChildren());
+            return leased.release(ledger -> ledger.ended(over, false), events.announcement(run, event));
+        });
     }
 
     @Override
     public void renewed(Duration until) {
-        if (process != null) {
-            process.extend(GuardTerm.of(until, order.terms().killGrace()));
-        }
+        // Only job runs publish heartbeat events.
     }
 
     @Override
     public void lost(Lease.Loss how) {
-        lost = true;
-        listener.lost(how);
-        if (process != null) {
-            process.stop();
-        }
+        leaseLost = true;
+        workload.leaseLost(how);
+    }
+
+    private Duration timeUntil(Duration moment) {
+        Duration left = moment.minus(host.clock().now());
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
     }
 }

@@ -5,13 +5,12 @@ import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.guard.CommandStartException;
-import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
-import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.Race.Contest;
 import io.github.indexercoordinator.lock.Race.Grant;
@@ -20,6 +19,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,9 +34,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The life of one run, from lock-won to released: its commands under the guard, one after the other, its lease, its timeout, and its
- * end. The locks are released only when nothing of its commands is alive; when that cannot be shown, they are left to run out. Used
- * from the indexer's context; what comes from other threads is brought there.
+ * One run of a job, from lock-won to released: its plan of commands, its timeout, its output and its result. {@link
+ * LeasedWork} keeps the commands under the lease. Used from the job's context.
  */
 final class Run implements Lease.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("indexer.output");
@@ -46,10 +45,9 @@ final class Run implements Lease.Listener {
     private final RunResources resources;
     private final RunEvents events;
     private final Timers timers;
-    private final Executor context;
-    private final Lease lease;
+    private final WorkHost host;
+    private final LeasedWork work;
     private final RunPlan plan;
-    private final RunConnections connections;
     private final OutputTail tail;
     private final Consumer<String> kept;
     private final Duration begun;
@@ -59,7 +57,6 @@ final class Run implements Lease.Listener {
     /** Why its commands are being ended. */
     private @Nullable RunOutcome stopping;
 
-    private @Nullable GuardedProcess process;
     private Optional<RunResult> soFar = Optional.empty();
     private Duration worked = Duration.ZERO;
     private Duration toldUntil = Duration.ZERO;
@@ -82,11 +79,10 @@ final class Run implements Lease.Listener {
         this.resources = resources;
         this.events = events;
         this.timers = timers;
-        this.context = context;
-        LockStores stores = resources.stores();
-        lease = new Lease(contest, grant, stores, memory, timers, resources.clock(), resources.random(), this);
+        host = new WorkHost(
+                resources.stores(), resources.database(), timers, resources.clock(), resources.random(), context);
+        work = new LeasedWork(contest, grant, memory, settings.killGrace(), host, this);
         plan = resources.plans().of(start, settings);
-        connections = new RunConnections(resources.database(), timers);
         tail = new OutputTail(resources.outputTail());
         kept = resources.outputs().begin(start.id());
         begun = resources.clock().now();
@@ -94,11 +90,11 @@ final class Run implements Lease.Listener {
 
     /** Begins. Completes when the locks are released, or left to run out; never fails. */
     Future<Void> begin() {
-        lease.start();
+        work.startRenewing();
         if (!settings.timeout().isZero()) {
             timeout = timers.after(settings.timeout(), () -> stop(RunOutcome.TIMED_OUT));
         }
-        here(plan.begin(), this::next);
+        host.onContext(plan.begin(), this::next);
         return over.future().onSuccess(free -> resources.outputs().end(start.id()));
     }
 
@@ -109,7 +105,7 @@ final class Run implements Lease.Listener {
 
     /** A store may have forgotten the locks. */
     void renewNow() {
-        lease.hurry();
+        work.renewNow();
     }
 
     boolean stopping() {
@@ -141,29 +137,20 @@ final class Run implements Lease.Listener {
     }
 
     private Duration left() {
-        return lease.until().minus(resources.clock().now());
+        return work.remaining();
     }
 
     private List<String> stores() {
-        return lease.heldIn();
+        return work.stores();
     }
 
     private Duration age() {
         return resources.clock().now().minus(begun);
     }
 
-    /** Brings what completes on another thread to ours. */
-    private <T> void here(Future<T> future, Consumer<AsyncResult<T>> then) {
-        if (future.isComplete()) {
-            then.accept(future);
-        } else {
-            future.onComplete(result -> context.execute(() -> then.accept(result)));
-        }
-    }
-
     private void next(AsyncResult<RunPlan.Next> decided) {
         if (decided.failed()) {
-            error().setCause(decided.cause()).log("it is not known what to do next; the run ends");
+            error().setCause(decided.cause()).log("cannot determine the run's next command");
             finish();
         } else if (stopping != null) {
             finish();
@@ -183,67 +170,70 @@ final class Run implements Lease.Listener {
     }
 
     private void launch(List<String> words) {
+        work.launch(term -> resources.launcher().launch(command(words), term, this::output))
+                .onComplete(ending -> {
+                    if (ending.succeeded()) {
+                        ended(ending.result());
+                    } else if (ending.cause() instanceof CommandStartException failure) {
+                        notStarted(failure);
+                    } else {
+                        abandoned(ending.cause());
+                    }
+                });
+    }
+
+    private void notStarted(CommandStartException failure) {
+        String message = String.valueOf(failure.getMessage());
+        error().log(message);
+        keep(message);
+        soFar = Optional.of(RunResult.notStarted(message));
+        if (stopping == null) {
+            guardFailed = failure.worthRepeating();
+            stopping = guardFailed ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
+        }
+        finish();
+    }
+
+    private Path directory() throws CommandStartException {
         try {
-            GuardTerm term = GuardTerm.of(lease.until(), settings.killGrace());
-            GuardedProcess started = resources.launcher().launch(command(words), term, this::output);
-            process = started;
-            here(started.ended(), this::ended);
-        } catch (CommandStartException notStarted) {
-            error().log(notStarted.getMessage());
-            keep(String.valueOf(notStarted.getMessage()));
-            soFar = Optional.of(RunResult.notStarted(String.valueOf(notStarted.getMessage())));
-            if (stopping == null) {
-                guardFailed = notStarted.worthRepeating();
-                stopping = guardFailed ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
-            }
-            finish();
-        } catch (RuntimeException | Error broken) {
-            // A host without a thread or memory to spare: a heartbeat without a command would hold the lock for ever.
-            error().setCause(broken).log("the start of the command broke off");
-            letRunOut("the start of the command broke off: " + broken);
+            return Path.of(settings.directory());
+        } catch (InvalidPathException e) {
+            throw new CommandStartException(NativeText.refusal("the directory of " + settings.id()), e);
         }
     }
 
-    private GuardedCommand command(List<String> words) {
+    private GuardedCommand command(List<String> words) throws CommandStartException {
         Map<String, String> environment = new HashMap<>(settings.environment());
         String lockKey = resources.lockKey().apply(settings.id());
         environment.putAll(CommandEnvironment.of(settings.id(), run(), lockKey));
         return new GuardedCommand(
                 start.id(),
                 words,
-                Optional.of(Path.of(settings.directory())),
+                Optional.of(directory()),
                 environment,
                 settings.killGrace(),
-                GuardedCommand.Streams.CAPTURED);
+                GuardedCommand.Streams.CAPTURED,
+                settings.policy().waitForChildren());
     }
 
-    private void ended(AsyncResult<GuardedProcess.Ending> ending) {
-        process = null;
+    private void ended(GuardedProcess.Ending ending) {
         worked = age();
-        if (ending.failed()) {
-            letRunOut(String.valueOf(ending.cause().getMessage()));
+        soFar = Optional.of(RunResult.of(ending.exitCode()));
+        if (ending.killedChildren()) {
+            LOG.atWarn()
+                    .addKeyValue("indexer", settings.id())
+                    .addKeyValue("run", start.id())
+                    .log(ending.killedChildrenWarning());
+        }
+        if (stopping == null && ending.byItself()) {
+            host.onContext(plan.ended(ending.exitCode()), this::next);
             return;
         }
-        soFar = Optional.of(RunResult.of(ending.result().exitCode()));
-        if (stopping == null && ending.result().byItself()) {
-            here(plan.ended(ending.result().exitCode()), this::next);
-            return;
-        }
-        if (stopping == null) {
-            endedByGuard();
-        }
-        finish();
-    }
-
-    /** Nobody here has asked for it: either its time was over, and we did not notice, or its guard has died. */
-    private void endedByGuard() {
-        Duration stoppingTime = GuardTerm.stoppingTime(settings.killGrace());
-        if (left().compareTo(stoppingTime) <= 0) {
-            lost(Lease.Loss.EXPIRED);
-        } else {
+        if (stopping == null) { // no stop was requested and the lease is intact, so the guard has died
             guardFailed = true;
             stopping = RunOutcome.INTERRUPTED;
         }
+        finish();
     }
 
     @Override
@@ -253,10 +243,6 @@ final class Run implements Lease.Listener {
 
     @Override
     public void renewed(Duration until) {
-        if (process != null) {
-            process.extend(GuardTerm.of(until, settings.killGrace()));
-            connections.note(process);
-        }
         // Every store renews by itself; people want to hear of one heartbeat.
         if (until.minus(toldUntil).multipliedBy(2).compareTo(settings.heartbeat()) > 0) {
             toldUntil = until;
@@ -286,26 +272,15 @@ final class Run implements Lease.Listener {
             nextCommand.cancel();
             nextCommand = null;
             finish();
-        } else if (process != null) {
-            connections.stop(process);
+        } else {
+            work.stop();
         }
     }
 
     /** Nothing of its commands is alive. From here on the lease is not renewed, and nothing is waited for longer than it lasts. */
     private void finish() {
         close();
-        boolean fromOutside = (stopping != null && stopping != RunOutcome.FAILED)
-                || soFar.filter(result -> result.exitCode() > RunResult.SIGNALS).isPresent();
-        Optional<Future<Boolean>> leftovers = fromOutside ? connections.end(lease.until()) : Optional.empty();
-        leftovers.ifPresentOrElse(
-                gone -> here(gone, result -> {
-                    if (!Boolean.TRUE.equals(result.result())) {
-                        error().log(
-                                        "statements of the command may still run in the database; its lock was left to run out");
-                    }
-                    release();
-                }),
-                this::release);
+        work.finish().onSuccess(safe -> release());
     }
 
     private void release() {
@@ -317,13 +292,14 @@ final class Run implements Lease.Listener {
                 soFar,
                 worked,
                 age(),
-                Optional.of(tail.text()).filter(text -> !text.isEmpty() && outcome != RunOutcome.SUCCEEDED));
+                Optional.of(tail.text()).filter(text -> !text.isEmpty() && outcome != RunOutcome.SUCCEEDED),
+                work.killedChildren());
         String detail =
                 outcome == RunOutcome.FAILED ? soFar.flatMap(RunResult::detail).orElse("") : "";
         long now = resources.wallClock().millis();
         LastRun end = guardFailed ? run().over(outcome.label(), now) : run().ended(outcome.label(), detail, now);
         LastRun ended = outcome.completed() && outcome != RunOutcome.SUCCEEDED ? end.because(why(outcome)) : end;
-        lease.release(ledger -> ledger.ended(ended, outcome.completed()), events.announcement(run(), event))
+        work.release(ledger -> ledger.ended(ended, outcome.completed()), events.announcement(run(), event))
                 .onSuccess(announced -> {
                     resources.publisher().publish(event, announced);
                     over.complete();
@@ -344,17 +320,15 @@ final class Run implements Lease.Listener {
         return soFar.filter(RunResult::succeeded).isPresent() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
     }
 
-    private void letRunOut(String reason) {
+    private void abandoned(Throwable cause) {
         close();
-        error().addKeyValue("reason", reason)
-                .log("it is not proven that the command and all it started is gone; its lock is left to run out");
-        lease.letRunOut();
+        error().addKeyValue("reason", cause.getMessage())
+                .log("cannot confirm that all of the command's processes have exited; its lock is left to expire");
         over.complete();
     }
 
     private void close() {
         finished = true;
-        lease.stop();
         if (timeout != null) {
             timeout.cancel();
         }

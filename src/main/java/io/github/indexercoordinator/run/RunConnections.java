@@ -6,6 +6,7 @@ import io.github.indexercoordinator.guard.TcpTable;
 import io.github.indexercoordinator.link.DatabaseSessions;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ public final class RunConnections {
     /** Notes what a command has now, a little later. */
     void note(GuardedProcess command) {
         database.ifPresent(present -> look(command, present)
-                .onFailure(unseen -> LOG.debug("the connections of a command cannot be seen", unseen)));
+                .onFailure(unseen -> LOG.debug("cannot read the connections of a command", unseen)));
     }
 
     private Future<Void> look(GuardedProcess command, DatabaseSessions present) {
@@ -51,15 +52,19 @@ public final class RunConnections {
         });
     }
 
-    /** Ends a command after a last look, or without it when that takes too long. */
-    void stop(GuardedProcess command) {
-        database.ifPresentOrElse(present -> stop(command, present), command::stop);
-    }
-
-    private void stop(GuardedProcess command, DatabaseSessions present) {
-        // Armed first, so that whatever goes wrong in the look does not keep the command alive.
-        timers.after(PATIENCE, command::stop);
-        look(command, present).onComplete(looked -> command.stop());
+    /** Completes, on any thread, when the connections are recorded or that has taken too long. Never fails. */
+    Future<Void> noteBeforeInterrupt(GuardedProcess command) {
+        if (database.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> done = Promise.promise();
+        timers.after(PATIENCE, done::tryComplete);
+        try {
+            look(command, database.get()).onComplete(looked -> done.tryComplete());
+        } catch (RuntimeException | Error noThread) {
+            done.tryComplete(); // stopping the command matters more
+        }
+        return done.future();
     }
 
     /** Ends what the command, which is gone, has left in the database; empty if nothing can be left. */

@@ -65,7 +65,8 @@ public final class RunEvents implements Race.Announcing {
             Optional<RunResult> result,
             Duration worked,
             Duration held,
-            Optional<String> outputTail) {
+            Optional<String> outputTail,
+            boolean killedChildren) {
         return new CoordinatorEvent.Released(
                 indexer,
                 now(),
@@ -76,7 +77,10 @@ public final class RunEvents implements Race.Announcing {
                 result.map(RunResult::exitCode),
                 worked,
                 held,
-                outputTail);
+                outputTail,
+                killedChildren,
+                Optional.empty(),
+                /* abandoned= */ false);
     }
 
     CoordinatorEvent renewed(LastRun run, List<String> stores, Duration left) {
@@ -130,7 +134,8 @@ public final class RunEvents implements Race.Announcing {
                 Optional.empty(),
                 Duration.ZERO,
                 Duration.ZERO,
-                Optional.empty());
+                Optional.empty(),
+                /* killedChildren= */ false);
         return announcement(run, event, true);
     }
 

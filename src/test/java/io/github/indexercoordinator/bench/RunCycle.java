@@ -94,7 +94,8 @@ final class RunCycle implements Cycle {
                             Optional.empty(),
                             Duration.ZERO,
                             Duration.ZERO,
-                            Optional.empty()));
+                            Optional.empty(),
+                            /* killedChildren= */ false));
         }
 
         @Override

@@ -20,7 +20,7 @@ final class DoctorIT extends TwoStores {
         assertEquals(0, spoken.exitCode(), spoken.out() + spoken.err());
         assertTrue(spoken.out().contains("and grants leases"), spoken.out());
         assertTrue(spoken.out().contains("no node is connected"), spoken.out());
-        assertTrue(spoken.out().contains("/bin/sh can be started here, for price, stock, customer"), spoken.out());
+        assertTrue(spoken.out().contains("/bin/sh is executable; used by price, stock, customer"), spoken.out());
         assertTrue(spoken.out().contains("c.yaml is valid: node web1, "), spoken.out());
     }
 

@@ -66,8 +66,8 @@ final class ExecFallbackIT extends TwoStores {
         command.exit(0);
         Spoken spoken = ended(exec);
         assertEquals(0, spoken.exitCode());
-        assertTrue(spoken.err().startsWith("redis does not respond ("), spoken.err());
-        assertTrue(spoken.err().endsWith("); price, group.catalog: held in mysql alone\n"), spoken.err());
+        assertTrue(spoken.err().startsWith("redis is unavailable ("), spoken.err());
+        assertTrue(spoken.err().endsWith("); price, group.catalog: locked in mysql only\n"), spoken.err());
         assertEquals("", inMysql("price"));
     }
 
@@ -127,8 +127,7 @@ final class ExecFallbackIT extends TwoStores {
         site.redis.kill();
         Spoken spoken = typed("redis: { uris: [%s], required: true }".formatted(uri));
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
-        assertTrue(
-                spoken.err().startsWith("no lock, for a store that is needed for it does not respond: "), spoken.err());
+        assertTrue(spoken.err().startsWith("a required lock store is down: "), spoken.err());
         assertTrue(site.launcher.idle());
         assertEquals("", inMysql("price"));
     }

@@ -108,7 +108,7 @@ final class ExecGroupIT {
     void anUnknownGroupIsRefusedWithTheKnownOnes(String arguments) throws Exception {
         Spoken refused = site.type(arguments);
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
-        assertTrue(refused.err().contains("known are catalog, msi"), refused.err());
+        assertTrue(refused.err().contains("configured groups: catalog, msi"), refused.err());
         assertEquals("0", site.probe.tell("dbsize"));
     }
 
@@ -116,7 +116,7 @@ final class ExecGroupIT {
     void whoNamesNothingIsToldWhatIsMissing() {
         Spoken refused = site.type("exec -- work");
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
-        assertTrue(refused.err().contains("Missing what to lock: an indexer, or --group=GROUP"), refused.err());
+        assertTrue(refused.err().contains("Nothing to lock"), refused.err());
     }
 
     private CompletableFuture<Spoken> begin(String arguments) {

@@ -77,7 +77,7 @@ final class DoorVerticleTest {
             assertEquals("no", ask(other, "unlock"), "of nothing");
             assertEquals(held, ask(program, "held"));
             assertEquals(
-                    "error this connection holds price, stock already: ask for all names at once, or connect once more",
+                    "error this connection already holds price, stock; lock all names at once, or open another connection",
                     ask(program, "lock 0 a"));
             assertEquals("ok", ask(program, "unlock"));
             assertEquals("no", ask(program, "held"));
@@ -94,7 +94,7 @@ final class DoorVerticleTest {
             String until = ask(program, "until 1 2");
             assertTrue(until.matches("until \\d+ \\d+"), until);
             assertEquals("ok", ask(program, "empty 3"));
-            assertEquals("error exec knows jobs and groups only", ask(program, "exec report"));
+            assertEquals("error exec accepts only configured jobs and groups", ask(program, "exec report"));
             assertTrue(ask(other, "lock 0 price a").startsWith("ok "));
         }
     }
@@ -150,14 +150,18 @@ final class DoorVerticleTest {
     void namesHaveLimits() throws Exception {
         try (Program program = connect()) {
             String longest = "n".repeat(Limits.LOCK_NAME_CHARACTERS);
-            assertEquals("error a name has 1 to 128 printable ASCII characters", ask(program, "lock 0 x" + longest));
-            assertEquals("error a name has 1 to 128 printable ASCII characters", ask(program, "lock 0 caf\u00e9"));
+            assertEquals(
+                    "error a lock name must have 1 to 128 printable ASCII characters",
+                    ask(program, "lock 0 x" + longest));
+            assertEquals(
+                    "error a lock name must have 1 to 128 printable ASCII characters",
+                    ask(program, "lock 0 caf\u00e9"));
             assertTrue(ask(program, "lock 0 " + longest).startsWith("ok "));
             assertEquals("ok", ask(program, "unlock"));
             String most = IntStream.range(0, Limits.DOOR_NAMES)
                     .mapToObj(Integer::toString)
                     .collect(Collectors.joining(" "));
-            assertEquals("error a connection holds 20 names at most", ask(program, "lock 0 x " + most));
+            assertEquals("error a connection can hold at most 20 names", ask(program, "lock 0 x " + most));
             assertTrue(ask(program, "lock 0 " + most).startsWith("ok "));
         }
     }
@@ -194,8 +198,8 @@ final class DoorVerticleTest {
             assertEquals("error unknown indexer \"prise\"; did you mean \"price\"?", ask(program, "trigger 0 prise"));
             assertTrue(ask(program, "trigger 600").contains("no indexer is named"));
             assertTrue(ask(program, "trigger 600").startsWith("no "));
-            assertEquals("error no number: For input string: \"price\"", ask(program, "lock price"));
-            assertEquals("error name what to lock: lock SECONDS NAME...", ask(program, "lock 0"));
+            assertEquals("error lock needs a number as its first argument", ask(program, "lock price"));
+            assertEquals("error missing lock name; usage: lock SECONDS NAME...", ask(program, "lock 0"));
             assertTrue(ask(program, "GET / HTTP/1.1").startsWith("error "));
             assertTrue(ask(program, "process 999999999").startsWith("error "));
             assertEquals("ok", ask(program, "process " + ProcessHandle.current().pid()));

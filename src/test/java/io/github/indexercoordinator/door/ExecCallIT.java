@@ -140,7 +140,7 @@ final class ExecCallIT extends DoorSite {
         long left = Long.parseLong(Files.readString(folder.resolve("left")).strip());
         killGuard(exec);
         assertEquals(KILLED, exec.waitFor());
-        assertEquals(Optional.empty(), LocalProcess.of(left, ""));
+        assertEquals(Optional.empty(), LocalProcess.of(left));
         assertEquals("null", probe.tell("get", KEY));
     }
 
@@ -153,7 +153,7 @@ final class ExecCallIT extends DoorSite {
         assertTrue(exec.errorReader().readLine().contains("the lease is lost"));
         killGuard(exec);
         assertEquals(LOST, exec.waitFor());
-        assertEquals(Optional.empty(), LocalProcess.of(left, ""));
+        assertEquals(Optional.empty(), LocalProcess.of(left));
     }
 
     @Test
@@ -164,7 +164,7 @@ final class ExecCallIT extends DoorSite {
                 Long.parseLong(Files.readString(folder.resolve("command")).strip());
         Signal.send("STOP", exec.pid());
         eventually("it is free", () -> probe.tell("get", KEY).equals("null"));
-        assertEquals(Optional.empty(), LocalProcess.of(command, ""), "before the lock");
+        assertEquals(Optional.empty(), LocalProcess.of(command), "before the lock");
         Signal.send("CONT", exec.pid());
         assertEquals(LOST, exec.waitFor());
     }

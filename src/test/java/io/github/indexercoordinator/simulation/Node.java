@@ -15,7 +15,6 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
-import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.Memory;
@@ -23,9 +22,11 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.Indexer;
 import io.github.indexercoordinator.run.JobPeers;
+import io.github.indexercoordinator.run.LockTarget;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunResources;
+import io.github.indexercoordinator.run.WorkHost;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -161,33 +162,17 @@ final class Node {
     private void exec(String indexer, Optional<String> resumed, CommandLauncher launcher) {
         int now = life;
         IndexerSettings terms = settings(indexer);
+        LockTarget target =
+                new LockTarget(terms.lockNames(), "", LockTarget.LeaseTerms.of(terms), Duration.ZERO, Map.of());
+        Duration patience = Duration.ofSeconds(20);
         new Exec(
-                        new Exec.Order(
-                                terms.lockNames(),
-                                terms,
-                                "",
-                                List.of("true"),
-                                Duration.ofSeconds(20),
-                                Duration.ofSeconds(20),
-                                RunInfo.exec("n" + id),
-                                resumed.isPresent()),
-                        new Exec.Host(
-                                stores(),
-                                ofExecs.computeIfAbsent(now + indexer, first -> new Memory()),
-                                launcher,
-                                timers(),
-                                clock(),
-                                wallClock(),
-                                world.random,
-                                () -> resumed.orElseGet(this::token),
-                                task -> run(now, task)),
-                        new Exec.Listener() {
-                            @Override
-                            public void missing(String store, List<String> stores) {}
-
-                            @Override
-                            public void lost(Lease.Loss how) {}
-                        })
+                        new Exec.Order(target, patience, patience, RunInfo.exec("n" + id), resumed.isPresent()),
+                        new WorkHost(
+                                stores(), Optional.empty(), timers(), clock(), world.random, task -> run(now, task)),
+                        ofExecs.computeIfAbsent(now + indexer, first -> new Memory()),
+                        wallClock(),
+                        () -> resumed.orElseGet(this::token),
+                        (run, first) -> launcher.launch(target.command(run, List.of("true")), first, line -> {}))
                 .run()
                 .onComplete(ended -> world.tell("  exec %s", ended));
     }

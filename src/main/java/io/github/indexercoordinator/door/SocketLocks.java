@@ -1,0 +1,121 @@
+package io.github.indexercoordinator.door;
+
+import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.lock.Memory;
+import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.run.Exec;
+import io.github.indexercoordinator.run.ExecMessages;
+import io.github.indexercoordinator.run.LockTarget;
+import io.github.indexercoordinator.run.WorkHost;
+import io.vertx.core.Future;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Takes locks for socket clients and for {@code exec} without a JVM. Used from the socket's context. */
+final class SocketLocks {
+    /** A waiting client learns after this long that the lock stores are down. */
+    private static final Duration STORE_PATIENCE = Duration.ofSeconds(2);
+
+    private final LiveConfiguration configuration;
+    private final WorkHost host;
+    private final CommandLauncher guards;
+    private final HoldFiles files;
+    private final SecureRandom random = new SecureRandom();
+    private final Set<Exec> active = new HashSet<>();
+    /** Of the most recently used locks. */
+    private final Map<String, Memory> memories = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Memory> eldest) {
+            return size() > Limits.DOOR_CONNECTIONS;
+        }
+    };
+
+    SocketLocks(LiveConfiguration configuration, WorkHost host, CommandLauncher guards, HoldFiles files) {
+        this.configuration = configuration;
+        this.host = host;
+        this.guards = guards;
+        this.files = files;
+    }
+
+    /** @param program the client's name in {@code status} and the history */
+    Hold lock(List<String> names, Duration patience, Optional<ClientIdentity> client, String program) {
+        Hold hold = new Hold(names, client, files, host.timers(), host.clock());
+        Exec.Order order = new Exec.Order(
+                target(names), patience, STORE_PATIENCE, RunInfo.exec(node(), program), /* resumes= */ false);
+        Exec exec = create(order, this::newToken, hold);
+        track(exec, hold.take(exec));
+        return hold;
+    }
+
+    /** Continues the lease that an earlier node held for a client. */
+    Hold resume(HoldFiles.Entry entry) {
+        Hold hold = new Hold(entry.names(), Optional.of(entry.client()), files, host.timers(), host.clock());
+        Duration left = entry.until().minus(host.clock().now());
+        Exec.Order order = new Exec.Order(target(entry.names()), left, left, RunInfo.exec(node()), /* resumes= */ true);
+        Exec exec = create(order, entry::token, hold);
+        track(exec, hold.take(exec).onComplete(over -> files.delete(entry.token())));
+        return hold;
+    }
+
+    /**
+     * Holds the locks of jobs and groups until the client's command has exited.
+     *
+     * @param resumed the owner token of a run that an earlier node started
+     * @param lines receives the lines for the client
+     */
+    ExecCall exec(List<String> names, Optional<String> resumed, Consumer<String> lines) {
+        LockTarget target = target(names);
+        if (target.locks().stream().anyMatch(LockKeys::isChosen)) {
+            throw new IllegalArgumentException("exec accepts only configured jobs and groups");
+        }
+        ExecCall call = new ExecCall(target, new ExecMessages(names), resumed.isPresent(), guards, host.clock(), lines);
+        Duration patience = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
+        Exec.Order order = new Exec.Order(target, patience, patience, RunInfo.exec(node()), resumed.isPresent());
+        Exec exec = create(order, () -> resumed.orElseGet(this::newToken), call);
+        track(exec, call.take(exec));
+        return call;
+    }
+
+    /** Renews every lease at once, because a store has reconnected. */
+    void renewAll() {
+        active.forEach(Exec::renewNow);
+    }
+
+    private LockTarget target(List<String> names) {
+        if (names.size() > Limits.DOOR_NAMES) {
+            throw new IllegalArgumentException("a connection can hold at most " + Limits.DOOR_NAMES + " names");
+        }
+        return LockTarget.of(configuration.current(), names);
+    }
+
+    private Exec create(Exec.Order order, Supplier<String> tokens, Exec.Workload workload) {
+        Memory memory = memories.computeIfAbsent(order.target().primary(), first -> new Memory());
+        return new Exec(order, host, memory, InstantSource.system(), tokens, workload);
+    }
+
+    private void track(Exec exec, Future<Exec.Result> result) {
+        active.add(exec);
+        result.onComplete(over -> active.remove(exec));
+    }
+
+    private String newToken() {
+        return OwnerToken.create(node(), ProcessHandle.current().pid(), random);
+    }
+
+    private String node() {
+        return configuration.current().node();
+    }
+}
