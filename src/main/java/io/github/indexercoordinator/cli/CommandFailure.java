@@ -26,7 +26,7 @@ public final class CommandFailure extends Exception {
     static CommandFailure ofRedis(Throwable cause) {
         boolean unfit = cause instanceof LinkFailure failure && failure.unfit();
         return new CommandFailure(
-                unfit ? ExitCode.CONFIGURATION : ExitCode.UNAVAILABLE, "Redis does not respond: " + cause.getMessage());
+                unfit ? ExitCode.CONFIGURATION : ExitCode.UNAVAILABLE, RedisOrNode.unavailable(cause));
     }
 
     /** The same failure with what went wrong before it. */

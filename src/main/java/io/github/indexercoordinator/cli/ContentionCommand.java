@@ -51,10 +51,7 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
                     "Show what happened two minutes before and after that time instead: 03:10, or 2026-11-30T03:10:00Z.")
     private @Nullable Instant at;
 
-    @Option(
-            names = "--node",
-            paramLabel = "URL",
-            description = "The node to ask when Redis does not respond. Default: $$COORDINATOR_NODE, or this host's.")
+    @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
 
     @Option(names = "--json", description = "Print JSON, as GET /api/contention does.")
@@ -95,7 +92,7 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
     }
 
     /** The events of each indexer, the oldest first. */
-    private static Future<List<JsonObject>> around(Instant moment, List<String> indexers, RunSource source) {
+    private Future<List<JsonObject>> around(Instant moment, List<String> indexers, RunSource source) {
         Instant begin = moment.minus(MomentText.AROUND);
         EventId end = new EventId(moment.plus(MomentText.AROUND).toEpochMilli(), 0);
         List<JsonObject> events = new ArrayList<>();
@@ -103,7 +100,12 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
         for (String indexer : indexers) {
             History.Query query =
                     new History.Query(Optional.of(indexer), begin, Optional.of(end), Limits.HISTORY_EVENTS, true);
-            read = read.compose(before -> source.events(query)).onSuccess(events::addAll);
+            read = read.compose(before -> source.events(query)).onSuccess(page -> {
+                events.addAll(page.events());
+                if (page.next().isPresent()) {
+                    note("The list is incomplete: older events of " + indexer + " are omitted.");
+                }
+            });
         }
         return read.map(all -> events.stream()
                 .sorted(Comparator.comparing(event -> EventText.of(event, "at")))
@@ -126,7 +128,7 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
                     StringBuilder path = new StringBuilder("/api/contention?since=" + begin);
                     wanted.forEach(indexer ->
                             path.append("&indexer=").append(URLEncoder.encode(indexer, StandardCharsets.UTF_8)));
-                    return new NodeClient(vertx, target, configuration.fleet(), "")
+                    return new NodeClient(vertx, target, configuration.fleet())
                             .get(path.toString())
                             .recover(cause -> Future.failedFuture(CommandFailure.after(whyNotRedis, cause)));
                 });

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.cli.TextTable.Cell;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
+import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.TimeText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -185,7 +187,9 @@ record ContentionText(JsonObject contention, boolean coloured) {
     private static String skip(JsonObject skip) {
         String into = skip.getValue("intoRunMs") == null ? "" : ", " + length(skip, "intoRunMs") + " into its run";
         return EventText.at(skip, EventText.SECOND) + " " + EventText.of(skip, "node") + ": "
-                + EventText.whySkipped(skip) + into;
+                + EventReader.read(skip, Skipped.class)
+                        .map(EventText::whySkipped)
+                        .orElse("unknown") + into;
     }
 
     private static List<String> section(String title, Stream<String> entries) {

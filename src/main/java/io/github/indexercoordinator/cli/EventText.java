@@ -1,9 +1,23 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Previous;
+import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
+import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
+import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
+import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.QueueReason;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.run.RunResult;
 import io.vertx.core.json.JsonObject;
@@ -43,67 +57,103 @@ final class EventText {
 
     /** The line without who it was and about what. */
     static String what(JsonObject event) {
-        return switch (of(event, "event")) {
-            case "lock-won" -> started(event) + ", run " + of(event, "runId");
-            case "skipped" -> "skipped, " + whySkipped(event);
-            case "released" -> of(event, "outcome") + why(event) + after(event) + exit(event);
-            case "lock-revoked" -> "revoked by " + of(event, "by") + ", was held by " + holder(event);
-            case "lock-lost" -> "lost its lock, " + of(event, "cause");
-            case "queued" -> "queued, " + of(event, "reason");
-            case "store-down" -> of(event, "store") + " does not respond: " + of(event, "error");
-            case "store-up" -> of(event, "store") + " responds again";
-            case "trigger-rejected" -> "rejected, " + of(event, "error");
-            default -> of(event, "event");
+        return EventReader.read(event)
+                .map(published -> describe(published.event()))
+                .orElseGet(() -> of(event, "event"));
+    }
+
+    private static String describe(CoordinatorEvent event) {
+        if (event instanceof LockWon won) {
+            return started(won) + ", run " + won.run().runId();
+        } else if (event instanceof Skipped skipped) {
+            return "skipped, " + whySkipped(skipped);
+        } else if (event instanceof Released released) {
+            return ended(released);
+        } else if (event instanceof LockRevoked revoked) {
+            return "revoked by " + revoked.by() + ", was held by "
+                    + revoked.holder().orElseGet(() -> owner(revoked.holderOwner()));
+        } else if (event instanceof LockLost lost) {
+            return "lost its lock, " + lost.cause();
+        } else if (event instanceof Queued queued) {
+            return "queued, " + whyQueued(queued.reason());
+        } else if (event instanceof StoreDown down) {
+            return down.store() + " is unavailable: " + down.error();
+        } else if (event instanceof StoreUp up) {
+            return up.store() + " is available again";
+        } else if (event instanceof TriggerRejected rejected) {
+            return "rejected, " + rejected.error();
+        }
+        return event.event();
+    }
+
+    private static String started(LockWon won) {
+        if (won.kind() == RunKind.HOLD) {
+            return "locked through the local socket";
+        }
+        return won.reason().equals("takeover")
+                ? "took over from " + won.previous().flatMap(Previous::node).orElse("another node")
+                : "started";
+    }
+
+    private static String whyQueued(QueueReason reason) {
+        return switch (reason) {
+            case HELD -> "waiting for the job's lock";
+            case GROUP -> "waiting for its group";
+            case NODES -> "waiting for a node that may run it";
+            case MAX_RUNS -> "waiting for a node below maxRuns";
+            case RECOVERY -> "waiting because a lock store lost its data";
         };
     }
 
-    private static String started(JsonObject event) {
-        return of(event, "reason").equals("takeover") ? "took over from " + of(event, "previousNode") : "started";
-    }
-
     /** Why a trigger was skipped, {@code held by web2, 45 s of its lease left}. */
-    static String whySkipped(JsonObject event) {
-        String holder = holder(event);
-        String left = event.getValue("remainingMs") instanceof Number remaining
-                ? ", " + seconds(Duration.ofMillis(remaining.longValue())) + " of its lease left"
-                : "";
-        if (of(event, "reason").equals("unavailable")) {
-            return "no lock store responded";
+    static String whySkipped(Skipped skipped) {
+        if (skipped.reason() == SkipReason.UNAVAILABLE) {
+            return "lock store unavailable";
         }
-        return of(event, "reason") + (holder.isEmpty() ? "" : " by " + holder + left);
+        String left = skipped.remaining()
+                .map(time -> ", " + seconds(time) + " of its lease left")
+                .orElse("");
+        return skipped.reason().label()
+                + skipped.holder()
+                        .or(() -> skipped.holderOwner().map(EventText::owner))
+                        .filter(holder -> skipped.reason() == SkipReason.HELD)
+                        .map(holder -> " by " + holder + left)
+                        .orElse("");
     }
 
-    private static String holder(JsonObject event) {
-        if (event.getValue("holder") != null) {
-            return of(event, "holder");
-        }
-        String owner = of(event, "holderOwner");
-        return OwnerToken.revoked(owner) ? "nobody (revoked)" : owner;
+    private static String owner(String token) {
+        return OwnerToken.revoked(token) ? "a revoked run" : token;
     }
 
-    private static String why(JsonObject event) {
-        String detail = of(event, "detail");
-        return detail.isEmpty() ? "" : " (" + detail + ")";
+    /** A socket lock has no result: the node cannot tell whether the program finished or crashed. */
+    static String outcome(Released end) {
+        return end.succeeded() && !end.run().kind().countsAsResult() ? "unlocked" : end.outcome();
     }
 
-    private static String after(JsonObject event) {
-        return event.getValue("durationMs") instanceof Number took
-                ? " after " + seconds(Duration.ofMillis(took.longValue()))
-                : "";
+    private static String ended(Released end) {
+        return outcome(end)
+                + end.detail().map(detail -> " (" + detail + ")").orElse("")
+                + (end.duration().isZero() ? "" : " after " + TimeText.fine(end.duration()))
+                + end.exitCode()
+                        .filter(code -> code != 0)
+                        .map(code -> ", " + signal(end).orElse("exit code " + code))
+                        .orElse("")
+                + remarks(end);
     }
 
-    private static String exit(JsonObject event) {
-        return event.getValue("exitCode") instanceof Number code && code.intValue() != 0
-                ? ", " + signal(event).orElse("exit code " + code.intValue())
-                : "";
+    static String remarks(Released end) {
+        return (end.killedChildren() ? "; leftover child processes were killed" : "")
+                + end.retryIn()
+                        .map(delay -> "; retry after " + TimeText.fine(delay))
+                        .orElse("")
+                + (end.abandoned() ? "; not repeated" : "");
     }
 
-    /** Which signal has made a run fail. Other runs are ended by ours. */
-    private static Optional<String> signal(JsonObject released) {
-        return released.getValue("exitCode") instanceof Number code
-                        && of(released, "outcome").equals(RunOutcome.FAILED.label())
-                ? RunResult.of(code.intValue()).signal()
-                : Optional.empty();
+    /** The signal that made a run fail. For other outcomes the signal was our own. */
+    private static Optional<String> signal(Released end) {
+        return end.exitCode()
+                .filter(code -> end.outcome().equals(RunOutcome.FAILED.label()))
+                .flatMap(code -> RunResult.of(code).signal());
     }
 
     /** When it happened, for people: in the time of this host, with its offset. */
@@ -135,16 +185,12 @@ final class EventText {
     }
 
     /** The line that says best why a run has failed; empty when it has not, or nobody knows. */
-    static String reason(JsonObject released) {
-        String detail = of(released, "detail");
-        // What a run has printed before it was cut short is no reason.
-        if (!detail.isEmpty()
-                || EventReader.read(released, CoordinatorEvent.Released.class)
-                        .filter(CoordinatorEvent.Released::failed)
-                        .isEmpty()) {
-            return detail;
+    static String reason(Released end) {
+        // The output of an interrupted run does not explain the interruption.
+        if (end.detail().isPresent() || !end.failed()) {
+            return end.detail().orElse("");
         }
-        return signal(released).orElseGet(() -> ErrorLine.of(of(released, "outputTail")));
+        return signal(end).orElseGet(() -> ErrorLine.of(end.outputTail().orElse("")));
     }
 
     /** A field as text; empty when it is absent. */

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.event.EventId;
+import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.http.FleetRule;
 import io.github.indexercoordinator.http.TokenProof;
 import io.vertx.core.Future;
@@ -11,75 +13,76 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.net.ConnectException;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /** A node as a command asks it over HTTP. */
-final class NodeClient implements RunLooks {
+final class NodeClient {
     // Longer than a node takes to decide, which is longer than it takes to answer.
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private final NodeTarget node;
     private final String fleet;
-    private final String triggerId;
+
     private final HttpClient client;
 
     /** @param fleet the node must belong to, {@link Configuration#fleet()} */
-    NodeClient(Vertx vertx, NodeTarget node, String fleet, String triggerId) {
+    NodeClient(Vertx vertx, NodeTarget node, String fleet) {
         this.node = node;
         this.fleet = fleet;
-        this.triggerId = triggerId;
+
         this.client = vertx.createHttpClient(new HttpClientOptions().setConnectTimeout(3000));
     }
 
-    /**
-     * Asks for all the runs; completes with the events that say what the node has decided by then. Fails with a {@link CommandFailure} that
-     * says why one of them will not be.
-     */
-    Future<List<JsonObject>> trigger(TriggerRequest request) {
-        List<JsonObject> decisions = new ArrayList<>();
-        Future<?> asked = Future.succeededFuture();
-        for (String indexer : request.indexers()) {
-            asked = asked.compose(before -> ask(
-                            HttpMethod.POST,
-                            "/api/triggers/" + indexer + "?decision=true",
-                            request.body().toBuffer())
-                    .onSuccess(answer -> {
-                        if (new JsonObject(answer).getValue("decision") instanceof JsonObject decision) {
-                            decisions.add(decision);
-                        }
-                    }));
-        }
-        return asked.map(decisions);
+    /** Triggers one job. Completes with the node's decision, if it made one in time. */
+    Future<Optional<JsonObject>> trigger(String job, TriggerRequest request) {
+        return ask(
+                        HttpMethod.POST,
+                        "/api/triggers/" + job + "?decision=true",
+                        request.body().toBuffer())
+                .map(answer -> Optional.ofNullable(answer.getJsonObject("decision")));
     }
 
-    @Override
-    public Future<Sight> at(String indexer) {
-        String query = "?triggerId=" + URLEncoder.encode(triggerId, StandardCharsets.UTF_8);
-        return ask(HttpMethod.GET, "/api/indexers/" + indexer + query, Buffer.buffer())
-                .map(JsonObject::new)
-                .compose(status -> status.getValue("held") instanceof Boolean
-                        ? Future.succeededFuture(sight(status))
-                        : Future.failedFuture(EventText.of(status, "error")));
+    /** The node's view of the history. Without Redis it has only its own events since it started. */
+    Future<History.Page> history(History.Query query) {
+        String path = "/api/history?limit=" + query.limit() + "&since=" + query.since() + "&skips=" + query.skips()
+                + query.before().map(end -> "&until=" + end).orElse("")
+                + query.indexer().map(name -> "&indexer=" + encode(name)).orElse("");
+        return get(path)
+                .map(answer -> new History.Page(
+                        answer.getBoolean("complete", false),
+                        answer.getJsonArray("events").stream()
+                                .map(JsonObject.class::cast)
+                                .toList(),
+                        EventId.read(answer.getString("next", ""))));
+    }
+
+    URI url() {
+        return node.url();
+    }
+
+    static String encode(String parameter) {
+        return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
     }
 
     /** What the node answers to a question; fails with a {@link CommandFailure}. */
     Future<JsonObject> get(String path) {
-        return ask(HttpMethod.GET, path, Buffer.buffer()).map(JsonObject::new);
+        return ask(HttpMethod.GET, path, Buffer.buffer());
     }
 
-    private Future<Buffer> ask(HttpMethod method, String path, Buffer body) {
+    private Future<JsonObject> ask(HttpMethod method, String path, Buffer body) {
         return send(options(method, path), body)
                 .compose(answer -> node.token().present() && (answer.status() == 401 || seesMore(method, answer))
                         ? send(proven(method + " " + path, options(method, path), answer.challenge()), body)
                         : Future.succeededFuture(answer))
                 .compose(this::judge)
+                .map(JsonObject::new)
                 .recover(cause -> Future.failedFuture(failure(cause)));
     }
 
@@ -128,7 +131,7 @@ final class NodeClient implements RunLooks {
         }
         ExitCode code = status >= 500 ? ExitCode.UNAVAILABLE : ExitCode.USAGE;
         return Future.failedFuture(new CommandFailure(
-                code, "the node at " + node.url() + " refuses: " + problem(status, answer.content())));
+                code, "the node at " + node.url() + " refused the request: " + problem(status, answer.content())));
     }
 
     private static String problem(int status, Buffer content) {
@@ -143,19 +146,10 @@ final class NodeClient implements RunLooks {
         if (cause instanceof CommandFailure) {
             return cause;
         }
-        String why = cause instanceof ConnectException ? "nothing listens there" : String.valueOf(cause.getMessage());
+        if (cause instanceof DecodeException) {
+            return new CommandFailure(ExitCode.UNAVAILABLE, "no node at " + node.url() + ": the response is not JSON");
+        }
+        String why = cause instanceof ConnectException ? "cannot connect" : String.valueOf(cause.getMessage());
         return new CommandFailure(ExitCode.UNAVAILABLE, "no node at " + node.url() + ": " + why);
-    }
-
-    /** A node's word on an indexer as a look at its lock and last run. */
-    private Sight sight(JsonObject status) {
-        Optional<String> ours =
-                status.getValue("lastRun") instanceof JsonObject run && triggerId.equals(run.getValue("triggerId"))
-                        ? Optional.of(EventText.of(run, "outcome"))
-                        : Optional.empty();
-        String holder = EventText.of(status, "holder");
-        String shown = holder.isEmpty() ? EventText.of(status, "holderOwner") : holder;
-        return new Sight(
-                ours, Optional.of(shown).filter(text -> !text.isEmpty()), Boolean.TRUE.equals(status.getValue("done")));
     }
 }

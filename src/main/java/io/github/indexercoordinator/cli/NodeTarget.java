@@ -19,6 +19,9 @@ import java.util.Set;
  * @param token shown to it; {@link Secret#NONE}: none
  */
 record NodeTarget(URI url, Secret token) {
+    static final String OPTION_HELP =
+            "The node to contact over HTTP when Redis is unavailable. Default: $$COORDINATOR_NODE, or the local node.";
+
     private static final String VARIABLE = "COORDINATOR_NODE";
 
     /**

@@ -1,22 +1,21 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.cli.RunRecords.State;
 import io.github.indexercoordinator.cli.TextTable.Cell;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.event.RunHistory.RecordedRun;
 import io.github.indexercoordinator.event.TimeText;
-import io.github.indexercoordinator.lock.OwnerToken;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,10 +42,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
             description = "How far to look back. Default: 24h.")
     private Duration since = Duration.ofHours(24);
 
-    @Option(
-            names = "--node",
-            paramLabel = "URL",
-            description = "The node to ask when Redis does not respond. Default: $$COORDINATOR_NODE, or this host's.")
+    @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
 
     @Option(names = "--json", description = "Print JSON for programs, one object a line.")
@@ -61,104 +57,98 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
         Configuration configuration = root.configuration();
         List<String> whose =
                 named.stream().anyMatch(LockKeys::isChosen) ? named : NamedIndexers.check(named, configuration);
-        Optional<String> indexer = whose.stream().findFirst();
+        List<String> jobs =
+                whose.isEmpty() ? List.copyOf(configuration.indexers().keySet()) : whose;
+        History.Query query =
+                new History.Query(whose.stream().findFirst(), Instant.now().minus(since), Limits.HISTORY_EVENTS, false);
         NodeTarget target = target(node, configuration);
-        List<JsonObject> events;
         try (CommandLoop loop = new CommandLoop()) {
-            events = loop.await(() -> RunSource.read(
+            return loop.await(() -> RunSource.read(
                     loop.vertx(),
                     configuration,
                     root.host().clock(),
                     target,
                     this::note,
-                    source -> source.events(
-                            new History.Query(indexer, Instant.now().minus(since), Limits.HISTORY_EVENTS, false))));
+                    source -> source.records(jobs, query).map(records -> {
+                        list(records, query.since());
+                        noteOmissions(
+                                records.page(), source, configuration.history().keep());
+                        return ExitCode.DONE.value();
+                    })));
         }
-        Collection<JsonObject> runs = runs(events);
-        print(json ? runs.stream().map(JsonObject::encode).toList() : table(runs));
-        if (events.size() == Limits.HISTORY_EVENTS) {
-            note("there are older ones, which are left out");
-        }
-        return ExitCode.DONE.value();
     }
 
-    /** Each run once, from the events of its beginning and its end; the newest first. */
-    private static Collection<JsonObject> runs(List<JsonObject> events) {
-        Map<String, JsonObject> runs = new LinkedHashMap<>();
-        Map<String, Object> repeaters = new HashMap<>();
-        for (JsonObject event : events) {
-            String kind = EventText.of(event, "event");
-            boolean begins = kind.equals("lock-won");
-            if (kind.equals("lock-lost")) {
-                tell(runs, EventText.of(event, "runId"), EventText.of(event, "cause"));
-            } else if (kind.equals("lock-revoked")) {
-                tell(
-                        runs,
-                        OwnerToken.runId(EventText.of(event, "holderOwner")),
-                        "revoked by " + EventText.of(event, "by"));
-            }
-            if (!begins && !kind.equals("released")) {
-                continue;
-            }
-            JsonObject run =
-                    runs.computeIfAbsent(EventText.of(event, "runId"), id -> new JsonObject().put("runId", id));
-            run.put("indexer", event.getValue("indexer"))
-                    .put("node", event.getValue("node"))
-                    .put(begins ? "startedAt" : "endedAt", event.getValue("at"));
-            if (begins) {
-                repeaters.put(EventText.of(event, "previousRunId"), event.getValue("node"));
-            } else {
-                List.of("outcome", "detail", "exitCode", "durationMs", "outputTail")
-                        .forEach(field -> run.put(field, event.getValue(field)));
-            }
-        }
-        runs.forEach((id, run) -> run.put("repeatedBy", repeaters.get(id)));
-        // The end of a long run comes late.
-        return runs.values().stream()
-                .sorted(Comparator.comparing(RunsCommand::began).reversed())
+    private void list(RunRecords records, Instant from) {
+        List<RecordedRun> runs = records.runs().stream()
+                .filter(run -> !run.latest().event().at().isBefore(from) || records.state(run) == State.RUNNING)
                 .toList();
+        print(
+                json
+                        ? runs.stream()
+                                .map(run -> json(run, records.state(run)).encode())
+                                .toList()
+                        : table(runs, records));
     }
 
-    /** Why a run was cut short; what is told of that is older than its end. */
-    private static void tell(Map<String, JsonObject> runs, String id, String why) {
-        runs.computeIfPresent(id, (same, run) -> run.put("detail", why));
+    private void noteOmissions(History.Page page, RunSource source, Duration keep) {
+        if (page.next().isPresent()) {
+            note("The list is incomplete: older runs are omitted after " + Limits.HISTORY_EVENTS + " events.");
+        } else if (source.fleetWide() && !page.complete()) {
+            note("The list may be incomplete: older runs were trimmed from the history or are too far back to search.");
+        } else if (source.fleetWide() && since.compareTo(keep) > 0) {
+            note("The list may be incomplete: history.keep removes runs older than " + TimeText.of(keep) + ".");
+        }
     }
 
-    private static String began(JsonObject run) {
-        return String.valueOf(run.getValue("startedAt", run.getValue("endedAt")));
+    private static JsonObject json(RecordedRun run, State state) {
+        JsonObject json = JsonObject.of("runId", run.id(), "indexer", run.job(), "node", run.node())
+                .put("startedAt", EventJson.timestamp(run.startedAt()));
+        run.end()
+                .ifPresent(end -> json.put("endedAt", EventJson.timestamp(end.at()))
+                        .put("outcome", end.outcome())
+                        .put("detail", run.lossCause().or(end::detail).orElse(null))
+                        .put("exitCode", end.exitCode().orElse(null))
+                        .put("durationMs", end.duration().toMillis())
+                        .put("outputTail", end.outputTail().orElse(null)));
+        return json.put("repeatedBy", run.repeatedBy().orElse(null))
+                .put("state", state.label())
+                .put("kind", run.kind().name().toLowerCase(Locale.ROOT));
     }
 
-    private List<String> table(Collection<JsonObject> runs) {
+    private List<String> table(List<RecordedRun> runs, RunRecords records) {
         if (runs.isEmpty()) {
-            return List.of("No run is known of the last " + TimeText.of(since) + ".");
+            return List.of("No runs found in the last " + TimeText.of(since) + ".");
         }
         TextTable table = new TextTable(coloured());
-        table.head("BEGAN", "INDEXER", "NODE", "TOOK", "RUN", "HOW IT ENDED");
+        table.head("STARTED", "JOB", "NODE", "TOOK", "RUN", "RESULT");
         runs.forEach(run -> table.row(
-                Cell.plain(EventText.at(new JsonObject().put("at", began(run)), EventText.SECOND)),
-                Cell.plain(EventText.of(run, "indexer")),
-                Cell.plain(EventText.of(run, "node")),
-                Cell.plain(
-                        run.getValue("durationMs") instanceof Number took
-                                ? TimeText.of(Duration.ofMillis(took.longValue()))
-                                : "-"),
-                Cell.plain(EventText.of(run, "runId")),
-                end(run)));
+                Cell.plain(EventText.SECOND.format(run.startedAt().atZone(ZoneId.systemDefault()))),
+                Cell.plain(run.job()),
+                Cell.plain(run.node()),
+                Cell.plain(run.end().map(end -> TimeText.fine(end.duration())).orElse("-")),
+                Cell.plain(run.id()),
+                result(run, records.state(run))));
         return table.lines();
     }
 
-    private static Cell end(JsonObject run) {
-        String outcome = EventText.of(run, "outcome");
-        String repeatedBy = EventText.of(run, "repeatedBy");
-        if (outcome.isEmpty() && !repeatedBy.isEmpty()) {
-            return new Cell("died with its node; " + repeatedBy + " began it again", Style.fg_yellow);
-        }
-        if (outcome.isEmpty()) {
-            return new Cell("has not ended, or its node is gone", Style.fg_yellow);
-        }
-        String why = EventText.reason(run);
-        return outcome.equals("succeeded")
-                ? Cell.plain(outcome)
-                : new Cell(outcome + (why.isEmpty() ? "" : ": " + why), Style.fg_red);
+    private static Cell result(RecordedRun run, State state) {
+        return switch (state) {
+            case RUNNING -> Cell.plain("running");
+            case UNKNOWN -> new Cell("no end recorded yet", Style.fg_yellow);
+            case LOST ->
+                new Cell(
+                        "lost: "
+                                + run.repeatedBy()
+                                        .map(node -> "taken over by " + node)
+                                        .orElse("no end was recorded"),
+                        Style.fg_yellow);
+            case ENDED -> ended(run, run.end().orElseThrow());
+        };
+    }
+
+    private static Cell ended(RecordedRun run, Released end) {
+        String why = run.lossCause().orElseGet(() -> EventText.reason(end));
+        String text = EventText.outcome(end) + (why.isEmpty() ? "" : ": " + why) + EventText.remarks(end);
+        return end.succeeded() ? Cell.plain(text) : new Cell(text, Style.fg_red);
     }
 }

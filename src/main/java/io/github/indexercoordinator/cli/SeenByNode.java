@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.fleet.FleetSnapshot;
@@ -179,7 +180,9 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
                 last = last.ended(EventText.of(event, "outcome"), EventText.of(event, "detail"), time(event, "at"));
             }
             if (ends && failed(event)) {
-                last = last.because(EventText.reason(event));
+                last = last.because(EventReader.read(event, Released.class)
+                        .map(EventText::reason)
+                        .orElse(""));
             }
         }
         return last;

@@ -107,8 +107,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
                             new NodeClient(
                                     loop.vertx(),
                                     target,
-                                    reading.configuration().fleet(),
-                                    ""),
+                                    reading.configuration().fleet()),
                             reading,
                             stores,
                             why + "; showing only what the node at " + target.url() + " knows")

@@ -11,6 +11,9 @@ final class Terminal {
     static String text(@Nullable String text) {
         return text == null
                 ? ""
-                : text.lines().map(PrintableText::escaped).collect(java.util.stream.Collectors.joining("\n"));
+                : PrintableText.withoutColors(text)
+                        .lines()
+                        .map(PrintableText::escaped)
+                        .collect(java.util.stream.Collectors.joining("\n"));
     }
 }

@@ -2,12 +2,17 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Purpose;
+import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,8 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "trigger",
         description = {
-            "Asks the nodes to run indexers. One of them does.",
-            "With --wait the exit code says how it ended; of several indexers the first that is not 0 counts."
+            "Asks the fleet to run jobs. One node runs each job.",
+            "Exits 0 once a node has started, queued or deliberately skipped the run. With --wait, the exit code reports the run's outcome. With several jobs, the first non-zero code counts."
         })
 final class TriggerCommand extends Subcommand implements Callable<Integer> {
     private static final int RANDOM_BYTES = 10;
@@ -48,10 +53,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
                     "All calls within this time (1m, 10m, 1h) are one request: for the same cron line on many servers.")
     private @Nullable Duration slot;
 
-    @Option(
-            names = "--node",
-            paramLabel = "URL",
-            description = "The node to ask when Redis does not respond. Default: $$COORDINATOR_NODE, or this host's.")
+    @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
 
     @Option(names = "--json", description = "Print the events as JSON, one a line.")
@@ -68,14 +70,54 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        TriggerRequest request = request();
+        TriggerRequest unchecked = request();
         Configuration configuration = root.configuration(Purpose.TRIGGER);
-        request = request.of(NamedIndexers.check(indexers, configuration));
+        rejectArguments(configuration);
+        TriggerRequest request = unchecked.of(NamedIndexers.check(indexers, configuration));
+        if (slot != null) {
+            warnAbout(new TriggerSlot(slot));
+        }
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
-            TriggerSession session = new TriggerSession(
-                    loop, configuration, request, target, root.host().clock(), new TriggerReport(this, json, quiet));
-            return loop.await(session::run).value();
+            TriggerReport report = new TriggerReport(this, request, json, quiet);
+            return loop.await(() -> new TriggerSession(
+                                    loop.vertx(),
+                                    configuration,
+                                    request,
+                                    target,
+                                    root.host().clock(),
+                                    report)
+                            .run())
+                    .value();
+        }
+    }
+
+    /** Explains the two usual reasons why a word that is not a job name ends up among the jobs. */
+    private void rejectArguments(Configuration configuration) throws CommandFailure {
+        List<String> words = commandLine().getParseResult().originalArgs();
+        Optional<String> unknown = indexers.stream()
+                .filter(name -> !configuration.indexers().containsKey(name))
+                .findFirst();
+        if (unknown.isEmpty()) {
+            return;
+        }
+        String word = unknown.get();
+        if (word.matches("\\d.*") && Collections.indexOfSubList(words, List.of("--slot", word)) >= 0) {
+            throw new CommandFailure(ExitCode.USAGE, "use --slot=" + word + " (the = is required)");
+        }
+        if (indexers.indexOf(word) > 0 && (words.contains("--") || word.contains("="))) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "unexpected argument \"" + word + "\": jobs take no arguments; define one job per variant");
+        }
+    }
+
+    /** Cron emails every warning, so quiet mode warns only if this particular call is at risk. */
+    private void warnAbout(TriggerSlot chosen) {
+        if (quiet ? chosen.endangers(ZonedDateTime.now(ZoneId.systemDefault())) : !chosen.fitsEveryHour()) {
+            note("warning: a slot of " + TimeText.of(chosen.length())
+                    + " can swallow a due call: slots are counted in UTC,"
+                    + " so two cron calls can fall into one slot and the second is skipped; use plain --slot");
         }
     }
 

@@ -1,50 +1,58 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Pause;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Prints how a trigger fares: the events as JSON, or a line for a person about each decision.
+ * Prints the progress of a trigger, as JSON events or as text.
  *
- * @param quiet whether only what goes wrong is told, on standard error
+ * @param quiet whether only errors are printed, on standard error
  */
-record TriggerReport(Subcommand command, boolean json, boolean quiet) implements TriggerWait.Listener {
-    @Override
-    public void concerns(JsonObject event) {
-        // Before the line: whoever reads the last one knows how it ended. Cron mails it, so also where all is quiet.
-        if (!json && EventText.of(event, "event").equals("released")) {
-            EventText.of(event, "outputTail").lines().forEach(line -> {
-                if (quiet) {
-                    note("  " + line);
-                } else {
-                    print("  " + line);
-                }
-            });
+record TriggerReport(Subcommand command, TriggerRequest request, boolean json, boolean quiet) {
+    void event(PublishedEvent published) {
+        if (json) {
+            if (!quiet) {
+                command.print(List.of(published.json().encode()));
+            }
+            return;
         }
-        print(json ? event.encode() : EventText.line(event));
+        published.as(Released.class).filter(end -> request.waits()).ifPresent(this::output);
+        print(EventText.line(published.json()));
     }
 
-    @Override
-    public void decided(Verdict verdict) {
-        if (quiet && verdict.exitCode() != ExitCode.DONE && verdict.exitCode() != ExitCode.HELD) {
-            note(verdict.line());
-        } else if (!json) {
-            print(verdict.line());
+    /** Cron emails a failure's output, so quiet mode prints it too, unless another attempt follows. */
+    private void output(Released end) {
+        Stream<String> lines = end.outputTail().orElse("").lines().map(line -> "  " + line);
+        if (!quiet) {
+            lines.forEach(this::print);
+        } else if (end.retryIn().isEmpty() && !end.awaitsRepeat()) {
+            lines.forEach(command::note);
         }
     }
 
-    /** The trigger has been heard. */
-    void asked(TriggerRequest request, String byWhom) {
-        if (!json) {
-            print("asked for " + String.join(", ", request.indexers()) + ", id " + request.id() + ": heard by "
-                    + byWhom);
+    /** Prints a result or a warning. Refusals are reported together when the command exits. */
+    void decided(String job, Verdict verdict) {
+        if (verdict.kind() == Verdict.Kind.REFUSAL) {
+            return;
+        }
+        String line = job + ": " + verdict.message() + (request.waits() ? "" : ", id " + request.id());
+        boolean failed = verdict.exitCode() != ExitCode.DONE && verdict.exitCode() != ExitCode.HELD;
+        if (verdict.kind() == Verdict.Kind.WARNING || (failed && silent())) {
+            command.note(line);
+        } else {
+            print(line);
         }
     }
 
-    /** Says so if a pause keeps the trigger from starting anything. */
+    void sentOverHttp(String job, NodeTarget node, String reason) {
+        print(job + ": sent to the node at " + node.url() + " (" + reason + ")");
+    }
+
     void paused(LockStatus status) {
         Pause pause = status.ledger().pause();
         status.pausedFor().ifPresent(left -> {
@@ -54,19 +62,14 @@ record TriggerReport(Subcommand command, boolean json, boolean quiet) implements
         });
     }
 
-    /** Whether no text for people is printed. */
+    /** Whether standard output gets no text. */
     boolean silent() {
         return json || quiet;
     }
 
-    /** Something that a person should know and a program need not. */
-    void note(String what) {
-        command.note(what);
-    }
-
     private void print(String line) {
-        if (!quiet) {
-            command.print(List.of(json ? line : Terminal.text(line)));
+        if (!silent()) {
+            command.say(line);
         }
     }
 }

@@ -27,6 +27,10 @@ record TriggerRequest(List<String> indexers, String id, Optional<Duration> patie
         return new TriggerRequest(checked, id, patience);
     }
 
+    boolean waits() {
+        return patience.isPresent();
+    }
+
     /** The message for Redis. */
     JsonObject message() {
         return body().put("indexer", new JsonArray(indexers));

@@ -1,179 +1,313 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
-import io.github.indexercoordinator.trigger.KnownIndexers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Waits until every indexer of a trigger has its verdict, by events and, in case one is lost, by looks at the run records. Used
- * from one Vert.x context.
+ * Waits for a node's decision on a trigger for one job and, with {@code --wait}, for the outcome of its run. Events
+ * can be lost, so it also polls the ledger. Used from one Vert.x context.
  */
 final class TriggerWait {
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
-    /** Longer than a living node takes to answer, and than others take to repeat a run whose lock is free. */
-    private static final Duration QUIET = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    /** Longer than a healthy node takes to answer, or to repeat a run whose lock is free. */
+    private static final Duration SILENCE = Duration.ofSeconds(10);
 
-    private final Map<String, Awaited> awaited = new LinkedHashMap<>();
-    private final EventSignals signals;
+    /** The fleet, as far as this trigger and job are concerned. */
+    interface Source {
+        /** Reads the ledger; fails if it is unreachable. */
+        Future<TriggerState> state();
+
+        /** The job's recent events, newest first; fails if they are unreachable. */
+        Future<History.Page> history(TriggerState state);
+
+        /**
+         * Sends the trigger to one node over HTTP. Completes with its decision, if it made one in time.
+         *
+         * @param reason why Redis was not enough
+         */
+        Future<Optional<JsonObject>> askNode(String reason);
+
+        /** How long an older node may keep a trigger without answering after a lock store has lost its data. */
+        Duration recovery();
+    }
+
+    private final String job;
+    private final TriggerRequest request;
+    private final Source source;
     private final Timers timers;
     private final BootClock clock;
-    private final RunLooks looks;
-    private final Listener listener;
-    private final Promise<ExitCode> done = Promise.promise();
+    private final Consumer<PublishedEvent> listener;
+    private final TriggerAnswers answers;
+    private final AwaitedRun run;
+    private final Promise<Verdict> verdict = Promise.promise();
+    private Duration lastProgress;
+    private boolean started;
+    private boolean nodeAsked;
+    private boolean requestInFlight;
+    /** Whether the ledger has shown the trigger. */
+    private boolean stored;
 
+    /** @param listener receives the events that concern this trigger */
     TriggerWait(
-            List<String> indexers,
-            EventSignals signals,
+            String job,
+            TriggerRequest request,
+            Source source,
             Timers timers,
             BootClock clock,
-            RunLooks looks,
-            Listener listener) {
-        this.signals = signals;
+            Consumer<PublishedEvent> listener) {
+        this.job = job;
+        this.request = request;
+        this.source = source;
         this.timers = timers;
         this.clock = clock;
-        this.looks = looks;
         this.listener = listener;
-        indexers.forEach(indexer -> awaited.put(indexer, new Awaited(indexer)));
+        answers = new TriggerAnswers(job, request.id());
+        run = new AwaitedRun(request.id());
+        lastProgress = clock.now();
     }
 
-    /** Hears how the wait goes. */
-    interface Listener {
-        /** An event about the trigger has come. */
-        void concerns(JsonObject event);
-
-        /** An indexer has its verdict. */
-        void decided(Verdict verdict);
+    /** Never fails. */
+    Future<Verdict> verdict() {
+        return verdict.future();
     }
 
-    private final class Awaited {
-        private final String indexer;
-        private final AwaitedRun run;
-        private Duration lastSignal = clock.now();
-        private boolean looking;
-
-        Awaited(String indexer) {
-            this.indexer = indexer;
-            this.run = new AwaitedRun(indexer);
-        }
-
-        void learn(RunSignal signal) {
-            lastSignal = clock.now();
-            take(signal);
-            if (run.wantsLook()) {
-                look();
-            }
-        }
-
-        void take(RunSignal signal) {
-            boolean open = run.verdict().isEmpty();
-            run.on(signal);
-            if (open) {
-                run.verdict().ifPresent(listener::decided);
-            }
-        }
-
-        void look() {
-            if (looking || run.verdict().isPresent()) {
-                return;
-            }
-            looking = true;
-            looks.at(indexer).onComplete(shown -> {
-                looking = false;
-                take(shown.succeeded() ? seen(shown.result()) : new RunSignal.Blind(quiet()));
-                finishIfDecided();
-            });
-        }
-
-        private RunSignal seen(RunLooks.Sight sight) {
-            // Until the lock is free nobody can repeat the run.
-            if (run.waitsFor(sight)) {
-                lastSignal = clock.now();
-            }
-            return new RunSignal.Look(sight, quiet());
-        }
-
-        private boolean quiet() {
-            return clock.now().minus(lastSignal).compareTo(QUIET) >= 0;
-        }
+    boolean paused() {
+        return answers.skippedAs(SkipReason.PAUSED);
     }
 
-    /** Begins to look; the first event may have come before. The future never fails. */
-    Future<ExitCode> start(Optional<Duration> limit) {
-        limit.ifPresent(time -> timers.after(time, () -> elapsed(time)));
-        lookLater();
-        return done.future();
+    /** Starts waiting after Redis has delivered the trigger to this many subscribers. */
+    void published(long subscribers) {
+        start();
+        answers.expect(subscribers);
+        evaluateAnswers();
     }
 
-    private void elapsed(Duration limit) {
-        if (done.tryComplete(ExitCode.ELAPSED)) {
-            awaited.values().stream()
-                    .filter(each -> each.run.verdict().isEmpty())
-                    .map(each -> each.indexer + ": no end of it within " + TimeText.fine(limit))
-                    .forEach(line -> listener.decided(new Verdict(ExitCode.ELAPSED, line)));
+    /** Sends the trigger over HTTP. It keeps its id, so it cannot cause a second run. */
+    void askNode(String reason) {
+        start();
+        nodeAsked = true;
+        requestInFlight = true;
+        source.askNode(reason)
+                .onSuccess(decision -> {
+                    requestInFlight = false;
+                    lastProgress = clock.now();
+                    answers.expect(1);
+                    decision.flatMap(EventReader::read).ifPresent(this::onEvent);
+                })
+                .onFailure(cause -> {
+                    requestInFlight = false;
+                    if (!confirmed()) {
+                        boolean rejected =
+                                cause instanceof CommandFailure failure && failure.exitCode() == ExitCode.USAGE.value();
+                        decide(Verdict.refusal(
+                                rejected ? ExitCode.USAGE : ExitCode.UNAVAILABLE, reason + "; " + cause.getMessage()));
+                    }
+                });
+    }
+
+    private void start() {
+        if (started) {
+            return;
+        }
+        started = true;
+        lastProgress = clock.now();
+        request.patience()
+                .ifPresent(limit -> timers.after(
+                        limit,
+                        () -> decide(
+                                confirmed()
+                                        ? Verdict.result(
+                                                ExitCode.ELAPSED, "did not finish within " + TimeText.fine(limit))
+                                        : Verdict.refusal(ExitCode.ELAPSED, unanswered(limit)))));
+        pollLater();
+    }
+
+    /** Takes any event of the fleet. */
+    void onEvent(PublishedEvent published) {
+        CoordinatorEvent event = published.event();
+        if (decided() || !event.indexer().map(job::equals).orElse(true)) {
+            return;
+        }
+        boolean answer = answers.add(published);
+        if (answer && event instanceof Queued queued) {
+            run.queued(queued.since());
+        }
+        boolean progress = ObservedRun.of(event).filter(run::observe).isPresent();
+        if (answer || progress) {
+            listener.accept(published);
+            lastProgress = clock.now();
+            evaluateAnswers();
         }
     }
 
-    /** Redis has passed the trigger on to so many, or a node has taken it over HTTP. */
-    void heard(long subscribers) {
-        awaited.values().forEach(each -> each.learn(new RunSignal.Heard(subscribers)));
-        finishIfDecided();
-    }
-
-    /** An event has come; it may be about anything. */
-    void event(JsonObject event) {
-        signals.read(event).ifPresent(signal -> {
-            listener.concerns(event);
-            concerned(event).forEach(each -> each.learn(signal));
-            finishIfDecided();
-        });
-    }
-
-    private List<Awaited> concerned(JsonObject event) {
-        String indexer = EventText.of(event, "indexer");
-        if (!indexer.isEmpty()) {
-            return Optional.ofNullable(awaited.get(indexer)).stream().toList();
+    private void evaluateAnswers() {
+        if (confirmed() && !request.waits()) {
+            decide(Verdict.result(ExitCode.DONE, "trigger confirmed"));
+        } else if (answers.skippedAs(SkipReason.GIVEN_UP)) {
+            answers.refusal().ifPresent(this::decide);
+        } else if (run.following()) {
+            run.verdict().ifPresent(this::decide);
+        } else if (answers.complete() || answers.skippedAs(SkipReason.DUPLICATE)) {
+            poll();
         }
-        // A rejection names no indexer: the node does not know it, which its error says, or has rejected the whole
-        // message.
-        String error = EventText.of(event, "error");
-        List<Awaited> unknown = awaited.values().stream()
-                .filter(each -> error.startsWith(KnownIndexers.unknownName(each.indexer)))
-                .toList();
-        return unknown.isEmpty() ? List.copyOf(awaited.values()) : unknown;
     }
 
-    private void lookLater() {
-        timers.after(BETWEEN_LOOKS, () -> {
-            if (!done.future().isComplete()) {
-                awaited.values().forEach(Awaited::look);
-                lookLater();
+    private boolean confirmed() {
+        return answers.confirmed() || run.following() || stored;
+    }
+
+    private void pollLater() {
+        timers.after(POLL_INTERVAL, () -> {
+            if (!decided()) {
+                poll();
+                pollLater();
             }
         });
     }
 
-    private void finishIfDecided() {
-        List<Verdict> verdicts = awaited.values().stream()
-                .flatMap(each -> each.run.verdict().stream())
-                .toList();
-        if (verdicts.size() == awaited.size()) {
-            done.tryComplete(firstNonZero(verdicts));
+    private void poll() {
+        if (requestInFlight || decided()) {
+            return;
+        }
+        requestInFlight = true;
+        source.state().compose(state -> learn(state).map(state)).onComplete(polled -> {
+            requestInFlight = false;
+            if (!decided()) {
+                evaluate(Optional.ofNullable(polled.result()));
+            }
+        });
+    }
+
+    private Future<Void> learn(TriggerState state) {
+        stored |= state.accepted();
+        boolean skipped = answers.skip().isPresent() && !run.following();
+        if (!skipped) {
+            state.wanted().ifPresent(state.done() ? run::wants : run::queued);
+        }
+        // A finished run with our id may stem from an earlier use of that id, which the nodes no longer remember.
+        Optional<ObservedRun> last = state.last()
+                .filter(newest ->
+                        state.accepted() || run.following() || newest.outcome().isEmpty());
+        boolean ourSuccess = last.filter(newest -> newest.triggerId().equals(request.id())
+                        && newest.verdict().exitCode() == ExitCode.DONE)
+                .isPresent();
+        boolean needsHistory =
+                request.waits() && state.done() && !ourSuccess && !(state.retryPending() && run.following());
+        Future<Void> replayed = needsHistory ? replayHistory(state, skipped) : Future.succeededFuture();
+        return replayed.map(ready -> {
+            last.filter(run::observe).ifPresent(news -> lastProgress = clock.now());
+            return null;
+        });
+    }
+
+    /** Finds a run that the ledger has replaced by a later one, and the output of a failed run. */
+    private Future<Void> replayHistory(TriggerState state, boolean skipped) {
+        return source.history(state)
+                .map(page -> {
+                    List<PublishedEvent> events = new ArrayList<>(page.events().stream()
+                            .flatMap(json -> EventReader.read(json).stream())
+                            .toList());
+                    Collections.reverse(events);
+                    for (PublishedEvent published : events) {
+                        ObservedRun.of(published.event()).ifPresent(past -> {
+                            if (page.complete() && !skipped) {
+                                // The history reaches back to before the trigger, so the next job run in it is the
+                                // answer.
+                                state.wanted()
+                                        .filter(wanted -> past.fence() < wanted)
+                                        .ifPresent(run::queued);
+                            }
+                            if (run.observe(past)) {
+                                listener.accept(published);
+                            }
+                        });
+                    }
+                    return page;
+                })
+                .otherwiseEmpty()
+                .mapEmpty();
+    }
+
+    /** @param state empty if the ledger is unreachable */
+    private void evaluate(Optional<TriggerState> state) {
+        if (!confirmed()) {
+            evaluateUnconfirmed(state);
+        } else if (!request.waits() || run.verdict().isPresent()) {
+            evaluateAnswers();
+        } else if (run.following()) {
+            state.ifPresent(this::evaluateRun);
+        } else if (answers.skip().isPresent()) {
+            // The node that won the race for this trigger may not have answered yet.
+            if (answers.complete() || silentFor(POLL_INTERVAL)) {
+                answers.skip().ifPresent(this::decide);
+            }
+        } else if (state.isPresent()) {
+            decide(
+                    new Verdict(
+                            ExitCode.DONE,
+                            Verdict.Kind.WARNING,
+                            "this trigger has already run, but the outcome is unknown: it is no longer in the ledger or the history"));
+        } else if (silentFor(SILENCE)) {
+            decide(Verdict.result(
+                    ExitCode.UNAVAILABLE,
+                    "this trigger has already run, but no lock store is available to read the outcome"));
         }
     }
 
-    private static ExitCode firstNonZero(List<Verdict> verdicts) {
-        return verdicts.stream()
-                .map(Verdict::exitCode)
-                .filter(code -> code != ExitCode.DONE)
-                .findFirst()
-                .orElse(ExitCode.DONE);
+    private void evaluateUnconfirmed(Optional<TriggerState> state) {
+        boolean mayHaveLostData = state.filter(known -> known.last().isEmpty()).isPresent();
+        Duration limit = mayHaveLostData && source.recovery().compareTo(SILENCE) > 0 ? source.recovery() : SILENCE;
+        if (!answers.complete() && !silentFor(limit)) {
+            return;
+        }
+        Optional<Verdict> refusal = answers.refusal();
+        if (refusal.isPresent() || nodeAsked) {
+            decide(refusal.orElseGet(
+                    () -> Verdict.refusal(ExitCode.UNAVAILABLE, unanswered(limit) + "; the job may not run")));
+        } else {
+            askNode(unanswered(limit));
+        }
+    }
+
+    private void evaluateRun(TriggerState state) {
+        if (state.retryPending() || (state.locked() && !state.done())) {
+            lastProgress = clock.now();
+        } else if (silentFor(SILENCE) && state.done()) {
+            decide(Verdict.result(ExitCode.UNAVAILABLE, "the run has finished, but its outcome is unknown"));
+        } else if (silentFor(SILENCE)) {
+            run.notRepeated().ifPresent(this::decide);
+        }
+    }
+
+    private static String unanswered(Duration limit) {
+        return "no node confirmed the trigger within " + TimeText.fine(limit);
+    }
+
+    private boolean silentFor(Duration time) {
+        return clock.now().minus(lastProgress).compareTo(time) >= 0;
+    }
+
+    private boolean decided() {
+        return verdict.future().isComplete();
+    }
+
+    private void decide(Verdict result) {
+        verdict.tryComplete(result);
     }
 }

@@ -1,8 +1,26 @@
 package io.github.indexercoordinator.cli;
 
 /**
- * What a wait for one indexer came to.
+ * The result of a trigger for one job.
  *
- * @param line says it to a person
+ * @param message the explanation, without the job's name
  */
-record Verdict(ExitCode exitCode, String line) {}
+record Verdict(ExitCode exitCode, Kind kind, String message) {
+    /** Determines where the message is printed. */
+    enum Kind {
+        /** A node's decision, or the outcome of a run. */
+        RESULT,
+        /** A success that the caller must not take at face value. */
+        WARNING,
+        /** No node accepted the trigger. */
+        REFUSAL
+    }
+
+    static Verdict result(ExitCode exitCode, String message) {
+        return new Verdict(exitCode, Kind.RESULT, message);
+    }
+
+    static Verdict refusal(ExitCode exitCode, String message) {
+        return new Verdict(exitCode, Kind.REFUSAL, message);
+    }
+}

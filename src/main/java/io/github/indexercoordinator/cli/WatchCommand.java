@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,6 +25,9 @@ final class WatchCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the events as JSON.")
     private boolean json;
 
+    @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
+    private @Nullable String node;
+
     WatchCommand(CoordinatorCommand root) {
         super(root);
     }
@@ -32,13 +36,26 @@ final class WatchCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Configuration configuration = root.configuration();
         List<String> names = NamedIndexers.check(indexers, configuration);
-        if (configuration.redis().topology() == Topology.NONE) {
-            throw new CommandFailure(
-                    ExitCode.CONFIGURATION, "redis.topology is none, and without Redis no event leaves a node");
-        }
+        NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
-            return loop.await(() -> watch(loop.vertx(), configuration, names));
+            return loop.await(() -> configuration.redis().topology() == Topology.NONE
+                    ? poll(loop.vertx(), configuration, target, names)
+                    : watch(loop.vertx(), configuration, names));
         }
+    }
+
+    private Future<Integer> poll(Vertx vertx, Configuration configuration, NodeTarget target, List<String> names) {
+        List<String> jobs =
+                names.isEmpty() ? List.copyOf(configuration.indexers().keySet()) : names;
+        return RunSource.read(
+                vertx,
+                configuration,
+                root.host().clock(),
+                target,
+                this::note,
+                source -> new PolledEvents(vertx, source, jobs, event -> show(event, names), this::note)
+                        .start()
+                        .compose(started -> Promise.<Integer>promise().future()));
     }
 
     /** Fails when Redis does not respond at first; otherwise never completes. */

@@ -66,6 +66,11 @@ public sealed interface CoordinatorEvent {
         public String event() {
             return "lock-won";
         }
+
+        /** What the lock was taken for. Older nodes give a queued run the source of an exec that preceded it. */
+        public RunKind kind() {
+            return reason.equals("queued") || previous.isPresent() ? RunKind.JOB : run.kind();
+        }
     }
 
     /** A trigger led to no run here. */

@@ -17,7 +17,7 @@ public final class ErrorLine {
 
     /** The last line that names an error, else the last one; empty when nothing was printed. */
     public static String of(String output) {
-        List<String> lines = Arrays.stream(output.split("\n"))
+        List<String> lines = Arrays.stream(PrintableText.withoutColors(output).split("\n"))
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !TRACE.matcher(line).find())
                 .toList();

@@ -14,6 +14,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Optional;
@@ -32,8 +33,13 @@ public record EventJson(String node) {
                 .put("event", event.event())
                 .put("indexer", event.indexer().orElse(null))
                 .put("node", node)
-                .put("at", TO_THE_MILLISECOND.format(event.at()));
+                .put("at", timestamp(event.at()));
         return common.mergeIn(details(event));
+    }
+
+    /** A time in the format of events. */
+    public static String timestamp(Instant time) {
+        return TO_THE_MILLISECOND.format(time);
     }
 
     private static JsonObject details(CoordinatorEvent event) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the JSON that {@link EventJson} writes. The JSON may come from a different version or an external client, so
- * reading never throws: unknown fields are ignored, missing fields are empty or zero, and an unknown reason is read as
- * {@code held}, as docs/events.md specifies.
+ * reading never throws: unknown fields are ignored, missing or mistyped fields are empty or zero, and an unknown
+ * reason is read as {@code held}, as docs/events.md specifies.
  */
 public final class EventReader {
     private final JsonObject json;
@@ -34,13 +34,13 @@ public final class EventReader {
         this.json = json;
     }
 
-    /** The typed event; empty if its name is unknown or a known field is malformed. */
+    /** The typed event; empty if its name is unknown or its time is malformed. */
     public static Optional<PublishedEvent> read(JsonObject json) {
         EventReader reader = new EventReader(json);
         try {
             return Optional.ofNullable(reader.event())
                     .map(event -> new PublishedEvent(reader.text("node"), event, json));
-        } catch (ClassCastException | DateTimeException malformed) {
+        } catch (DateTimeException malformed) {
             return Optional.empty();
         }
     }
@@ -150,7 +150,7 @@ public final class EventReader {
     }
 
     private Optional<String> optional(String field) {
-        return Optional.ofNullable((String) json.getValue(field));
+        return json.getValue(field) instanceof String text ? Optional.of(text) : Optional.empty();
     }
 
     private String text(String field) {
@@ -158,16 +158,17 @@ public final class EventReader {
     }
 
     private List<String> texts(String field) {
-        JsonArray values = json.getJsonArray(field);
-        return values == null ? List.of() : values.stream().map(String::valueOf).toList();
+        return json.getValue(field) instanceof JsonArray values
+                ? values.stream().map(String::valueOf).toList()
+                : List.of();
     }
 
     private boolean flag(String field) {
-        return Boolean.TRUE.equals(json.getBoolean(field));
+        return Boolean.TRUE.equals(json.getValue(field));
     }
 
     private Optional<Long> number(String field) {
-        return Optional.ofNullable(json.getLong(field));
+        return json.getValue(field) instanceof Number number ? Optional.of(number.longValue()) : Optional.empty();
     }
 
     private Optional<Duration> optionalDuration(String field) {

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.event;
 
+import java.util.regex.Pattern;
+
 /**
  * Text from outside, made fit for a line of a log or of an error: what could break the line, hide text or turn it around is
  * written as a Unicode escape.
@@ -7,7 +9,14 @@ package io.github.indexercoordinator.event;
 public final class PrintableText {
     private static final int EXCERPT = 64;
 
+    private static final Pattern COLOR_CODE = Pattern.compile("\\e\\[[0-9;:]*[mK]");
+
     private PrintableText() {}
+
+    /** Removes the color codes that commands write for a terminal. Other control sequences remain. */
+    public static String withoutColors(String text) {
+        return COLOR_CODE.matcher(text).replaceAll("");
+    }
 
     /** The whole text on one line. */
     public static String escaped(String text) {

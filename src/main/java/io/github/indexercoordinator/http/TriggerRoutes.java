@@ -96,6 +96,8 @@ public record TriggerRoutes(
             request.fail(new HttpException(503, "No lock store responds, so nothing was run; ask again later."));
         } else if (SkipReason.DRAINING.label().equals(decision.getString("reason"))) {
             request.fail(stopping());
+        } else if (SkipReason.NOT_ELIGIBLE.label().equals(decision.getString("reason"))) {
+            request.fail(new HttpException(503, "The job was not started: none of the nodes that may run it is up."));
         } else {
             boolean wanted = !request.queryParam("decision").isEmpty();
             accepted(request, wanted ? answer(trigger).put("decision", decision) : answer(trigger));

@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 public final class KnownIndexers {
     /** A longer name is compared with none. */
     private static final int LONGEST = 64;
+    /** Released versions of the trigger command match this text in rejections. */
+    private static final String UNKNOWN = "unknown indexer \"";
 
     private final Supplier<Set<String>> ids;
 
@@ -47,7 +49,12 @@ public final class KnownIndexers {
 
     /** How the error for an unknown name begins. */
     public static String unknownName(String name) {
-        return "unknown indexer \"" + PrintableText.excerpt(name) + "\"";
+        return UNKNOWN + PrintableText.excerpt(name) + "\"";
+    }
+
+    /** Whether a rejection's error says that a job is unknown. */
+    public static boolean isUnknownError(String error) {
+        return error.startsWith(UNKNOWN);
     }
 
     /** The nearest name, if it is near: at most a third of it differs. Of equally near ones the first by alphabet. */

@@ -57,14 +57,14 @@ public final class TriggerParser {
     public ParsedTriggers parse(JsonObject message, String source) {
         Object id = message.getValue("id");
         if (id != null && !(id instanceof String text && GOOD_ID.matcher(text).matches())) {
-            return rejectId(message.getValue("indexer"), badId(id));
+            return rejectId(message.getValue("indexer"), Optional.empty(), badId(id));
         }
         if (id instanceof String text
                 && TriggerSlot.begins(text).isAfter(clock.instant().plus(Limits.SLOT_AHEAD))) {
             return rejectId(
                     message.getValue("indexer"),
-                    "\"id\" names a time to come, " + text
-                            + ", whose own trigger would then be taken for a repetition");
+                    Optional.of(text),
+                    "\"id\" names a future slot, " + text + "; check the clocks of the caller and the node");
         }
         Object from = message.getValue("source");
         if (from != null && !(from instanceof String)) {
@@ -115,10 +115,10 @@ public final class TriggerParser {
     }
 
     /** A message whose id is bad, for the indexer it names. */
-    private ParsedTriggers rejectId(@Nullable Object value, String error) {
+    private ParsedTriggers rejectId(@Nullable Object value, Optional<String> id, String error) {
         Optional<String> indexer =
                 value instanceof String name && known.contains(name) ? Optional.of(name) : Optional.empty();
-        return ParsedTriggers.rejected(new TriggerRejection(Cause.BAD_ID, indexer, Optional.empty(), () -> error));
+        return ParsedTriggers.rejected(new TriggerRejection(Cause.BAD_ID, indexer, id, () -> error));
     }
 
     private List<TriggerRejection> rejections(Set<String> names, Optional<String> id) {

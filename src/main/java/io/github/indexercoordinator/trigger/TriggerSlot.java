@@ -3,8 +3,10 @@ package io.github.indexercoordinator.trigger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.regex.Pattern;
 
 /**
@@ -23,7 +25,7 @@ public record TriggerSlot(Duration length) {
 
     public TriggerSlot {
         if (length.toSeconds() < 1 || length.toNanosPart() != 0) {
-            throw new IllegalArgumentException("a slot takes whole seconds, at least 1s, not " + length);
+            throw new IllegalArgumentException("a slot must be a whole number of seconds, at least 1s");
         }
     }
 
@@ -36,6 +38,32 @@ public record TriggerSlot(Duration length) {
         } catch (DateTimeParseException none) {
             return Instant.MIN;
         }
+    }
+
+    /** Whether a crontab line with this interval gets a different slot for every call, in any time zone. */
+    public boolean fitsEveryHour() {
+        return length.compareTo(Duration.ofMinutes(1)) <= 0 || divides(Duration.ofHours(1));
+    }
+
+    /**
+     * Whether a cron call at this local time can share its slot with a neighboring call. Cron restarts its steps every
+     * hour, day or month, and a daylight saving change can move a call across a slot boundary.
+     */
+    public boolean endangers(ZonedDateTime call) {
+        if (fitsEveryHour()) {
+            return false;
+        }
+        boolean regular = length.equals(Duration.ofDays(7)) || (length.toHours() > 0 && divides(Duration.ofDays(1)));
+        if (!regular) {
+            return true;
+        }
+        Instant now = call.toInstant();
+        ZoneOffsetTransition change = call.getZone().getRules().nextTransition(now);
+        return change != null && !id(now).equals(id(now.minus(change.getDuration())));
+    }
+
+    private boolean divides(Duration period) {
+        return period.toSeconds() % length.toSeconds() == 0;
     }
 
     /** The id of the slot in which a moment lies, {@code 2026-11-30T02:10Z}; with seconds where slots are not whole minutes. */

@@ -67,8 +67,8 @@ class NodeClientTest {
                 .listen(0, "127.0.0.1")
                 .await(10, TimeUnit.SECONDS)
                 .actualPort();
-        new RunSource.AtNode(client(vertx, port, Secret.NONE), "", () -> {})
-                .events(new History.Query(Optional.of("app_lock:a&b#c+d%20"), Instant.EPOCH, 10, false))
+        client(vertx, port, Secret.NONE)
+                .history(new History.Query(Optional.of("app_lock:a&b#c+d%20"), Instant.EPOCH, 10, false))
                 .await(20, TimeUnit.SECONDS);
         assertEquals(List.of("app_lock:a&b#c+d%20"), shown);
     }
@@ -101,6 +101,6 @@ class NodeClientTest {
     }
 
     private static NodeClient client(Vertx vertx, int port, Secret known) {
-        return new NodeClient(vertx, new NodeTarget(URI.create("http://127.0.0.1:" + port), known), "0a1b2c3d", "t-1");
+        return new NodeClient(vertx, new NodeTarget(URI.create("http://127.0.0.1:" + port), known), "0a1b2c3d");
     }
 }

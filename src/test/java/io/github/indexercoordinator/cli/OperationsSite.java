@@ -42,12 +42,14 @@ final class OperationsSite implements AutoCloseable {
         this.directory = directory;
         redis.start();
         String onRedis = more.contains("redis:") ? "" : "redis: { uris: [%s] }".formatted(redis.uri());
+        // Commands fall back to the local node, which must not be a real one on the default port.
+        String http = more.contains("http:") ? "" : "\nhttp: { port: " + RedisProcess.freePort() + " }";
         file = Files.writeString(directory.resolve("c.yaml"), """
                 node: web1
                 %s
                 %s
                 indexers: { %s }
-                """.formatted(onRedis, more, indexers));
+                """.formatted(onRedis, more + http, indexers));
         probe = new RedisProbe(vertx, redis.uri());
     }
 

@@ -38,7 +38,11 @@ final class PauseIT extends OneRedis {
     @Test
     void aTriggerSaysThatItStartsNothing() throws Exception {
         assertEquals("price: paused for 30 min\n", done("pause price --for 30m --reason deploy"));
-        ScriptedNode web2 = new ScriptedNode(site.vertx, site.redis.uri(), "web2");
+        ScriptedNode web2 = new ScriptedNode(
+                site.vertx,
+                site.redis.uri(),
+                "web2",
+                ScriptedNode.event("skipped").put("reason", "paused"));
         String said = done("trigger price stock");
         assertEquals(2, web2.heard().getJsonArray("indexer").size());
         assertTrue(said.contains("\nprice is paused by "), said);

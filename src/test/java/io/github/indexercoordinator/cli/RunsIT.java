@@ -19,11 +19,11 @@ final class RunsIT extends OneRedis {
 
         String text = done("runs");
         assertTrue(
-                text.matches("(?s)BEGAN .*cccc  has not ended.*"
+                text.matches("(?s)STARTED .*cccc  lost: no end.*"
                         + "price +web1  30 s  bbbb  failed: SQLSTATE\\[HY000] gone away\n.*aaaa  succeeded\n"),
                 text);
         assertEquals(3, done("runs price --json").lines().count());
-        assertEquals("No run is known of the last 24 h.\n", done("runs stock"));
+        assertEquals("No runs found in the last 24 h.\n", done("runs stock"));
         assertTrue(done("runs --since 15m").lines().count() == 3, text);
     }
 
@@ -35,7 +35,7 @@ final class RunsIT extends OneRedis {
                 "indexer:history",
                 event("lock-won", now).put("runId", "bbbb").put("node", "web2").put("previousRunId", "aaaa"));
         String text = done("runs");
-        assertTrue(text.contains("aaaa  died with its node; web2 began it again\n"), text);
+        assertTrue(text.contains("aaaa  lost: taken over by web2\n"), text);
     }
 
     @Test
@@ -72,7 +72,7 @@ final class RunsIT extends OneRedis {
         output("bbbb", "the second\n\u001b[31mred\n");
         run("bbbb", Instant.now().minusSeconds(60), "failed", "");
 
-        assertEquals("the second\n\\u001b[31mred\n", done("logs price"));
+        assertEquals("the second\nred\n", done("logs price"));
         assertEquals("the first\n", done("logs price --run aaaa"));
         assertEquals("", done("logs stock"));
         assertEquals(ExitCode.USAGE.value(), site.type("logs price --run zzzz").exitCode());
@@ -83,9 +83,9 @@ final class RunsIT extends OneRedis {
     void withoutRedisAndANodeNobodyCanSay() {
         site.redis.close();
         assertEquals(ExitCode.UNAVAILABLE.value(), site.type("logs price").exitCode());
-        Spoken runs = site.type("runs --node http://127.0.0.1:1");
+        Spoken runs = site.type("runs");
         assertEquals(ExitCode.UNAVAILABLE.value(), runs.exitCode());
-        assertTrue(runs.err().contains("no node at http://127.0.0.1:1"), runs.err());
+        assertTrue(runs.err().contains("no node at http://127.0.0.1:"), runs.err());
     }
 
     private void run(String id, Instant at, String outcome, String output) throws Exception {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import static io.github.indexercoordinator.cli.ScriptedNode.event;
 import static io.github.indexercoordinator.testing.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,7 +49,7 @@ final class TriggerIT {
 
     @Test
     void aTriggerIsHeardWithItsIdAndItsSource() throws Exception {
-        ScriptedNode node = node("web1");
+        ScriptedNode node = node("web1", event("lock-won"));
         assertEquals(ExitCode.DONE.value(), trigger("price stock --id nightly").exitCode());
         assertEquals(
                 new JsonObject()
@@ -60,7 +61,7 @@ final class TriggerIT {
 
     @Test
     void aTriggerWithoutAnIdGetsOne() throws Exception {
-        ScriptedNode node = node("web1");
+        ScriptedNode node = node("web1", event("lock-won"));
         assertEquals(ExitCode.DONE.value(), trigger("price").exitCode());
         assertEquals(ExitCode.DONE.value(), trigger("price").exitCode());
         String first = node.heard().getString("id");
@@ -125,9 +126,32 @@ final class TriggerIT {
         remember("r0");
         Spoken spoken = trigger("price --wait --id r0");
         assertEquals(ExitCode.DONE.value(), spoken.exitCode());
-        assertTrue(
-                spoken.out().endsWith("price: this request has had its run already; status says how it ended\n"),
-                spoken.out());
+        assertThat(spoken.out()).endsWith("price: succeeded\n");
+    }
+
+    @Test
+    void refusalOfSeveralJobsIsOneErrorLineInEveryMode() throws Exception {
+        node("web1", event("skipped").put("reason", "unavailable"));
+        for (String options : List.of("", " -q", " --json", " --wait")) {
+            Spoken spoken = trigger("price stock" + options);
+            assertThat(spoken.exitCode()).isEqualTo(69);
+            assertThat(spoken.err()).hasLineCount(1).startsWith("price, stock: not started");
+        }
+    }
+
+    @Test
+    void usageErrorsNameTheirRemedy() throws Exception {
+        assertThat(trigger("--slot 10m price").err()).contains("use --slot=10m");
+        assertThat(trigger("price -- --store=de").err()).contains("jobs take no arguments");
+    }
+
+    @Test
+    void onlySlotsThatCanSwallowACallGetAWarning() throws Exception {
+        node("web1", event("lock-won"));
+        assertThat(trigger("-q --slot price").err()).isEmpty();
+        assertThat(trigger("--slot=10m price").err()).isEmpty();
+        assertThat(trigger("-q --slot=45m price").err()).contains("use plain --slot");
+        assertThat(trigger("--slot=1d price").err()).contains("use plain --slot");
     }
 
     @Test
@@ -140,7 +164,7 @@ final class TriggerIT {
     void aTriggerThatNobodyHearsFails() throws Exception {
         Spoken spoken = trigger("price");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
-        assertTrue(spoken.err().contains("nobody listens on indexer:trigger; no node at"), spoken.err());
+        assertTrue(spoken.err().contains("no node is subscribed to indexer:trigger; no node at"), spoken.err());
     }
 
     @Test
@@ -148,7 +172,7 @@ final class TriggerIT {
         redis.kill();
         JsonObject run =
                 new JsonObject().put("triggerId", "h1").put("runId", "r").put("outcome", "failed");
-        serve(new JsonObject(), new JsonObject().put("lastRun", run));
+        serve(new JsonObject(), new JsonObject().put("lastRun", run).put("done", true));
         Spoken spoken = trigger("price --wait --id h1");
         assertEquals(ExitCode.RUN_FAILED.value(), spoken.exitCode(), spoken.err());
         assertTrue(spoken.out().endsWith("price: failed\n"), spoken.out());
@@ -197,6 +221,7 @@ final class TriggerIT {
 
     /** A run that has succeeded, and that another trigger had asked for as well. */
     private void remember(String trigger) throws Exception {
+        long fence = System.currentTimeMillis() * 1000;
         JsonObject run = new JsonObject()
                 .put("node", "web1")
                 .put("trigger", "r1")
@@ -208,11 +233,11 @@ final class TriggerIT {
                 .remember(
                         "price",
                         new JsonObject()
-                                .put("fence", 7)
+                                .put("fence", fence)
                                 .put("run", "web1:1:0123456789abcdef")
                                 .put("last", run)
-                                .put("settled", 7)
-                                .put("ids", new JsonObject().put(Ask.key(trigger), 7)));
+                                .put("settled", fence)
+                                .put("ids", new JsonObject().put(Ask.key(trigger), fence)));
     }
 
     @CanIgnoreReturnValue

@@ -56,14 +56,14 @@ final class EventReaderTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void malformedFieldMakesTheEventUnreadableAndMissingFieldDoesNot(CoordinatorEvent event) {
+    void missingAndMistypedFieldsAreTolerated(CoordinatorEvent event) {
         JsonObject json = JSON.write(event);
         json.fieldNames().stream()
                 .filter(field -> !Set.of("v", "event").contains(field))
                 .forEach(field -> {
                     assertThat(EventReader.read(json.copy().put(field, new JsonObject())))
                             .as(field)
-                            .isEmpty();
+                            .isPresent();
                     assertThat(EventReader.read(json.copy().putNull(field)))
                             .as(field)
                             .isPresent();

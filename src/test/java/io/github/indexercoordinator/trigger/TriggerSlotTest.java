@@ -1,10 +1,13 @@
 package io.github.indexercoordinator.trigger;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,5 +46,25 @@ final class TriggerSlotTest {
     @ValueSource(strings = {"nightly", "2026-13-30T02:10Z", "2026-11-30"})
     void othersBeganLongAgo(String id) {
         assertEquals(Instant.MIN, TriggerSlot.begins(id));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1,2026-03-29T01:30,Europe/Berlin,false",
+        "10,2026-03-29T01:30,Europe/Berlin,false",
+        "60,2026-03-29T01:30,Europe/Berlin,false",
+        "45,2026-01-01T00:45,UTC,true",
+        "7,2026-01-01T00:56,UTC,true",
+        "300,2026-01-01T20:00,UTC,true",
+        "2880,2026-01-31T03:00,UTC,true",
+        "1440,2026-03-29T01:30,Europe/Berlin,true",
+        "1440,2026-03-30T01:30,Europe/Berlin,true",
+        "1440,2026-01-01T00:00,Europe/London,true",
+        "1440,2026-03-30T03:00,Europe/Berlin,false",
+        "1440,2026-03-30T00:00,UTC,false"
+    })
+    void recognizesCallsThatCanShareASlot(int minutes, LocalDateTime call, ZoneId zone, boolean endangered) {
+        assertThat(new TriggerSlot(Duration.ofMinutes(minutes)).endangers(call.atZone(zone)))
+                .isEqualTo(endangered);
     }
 }

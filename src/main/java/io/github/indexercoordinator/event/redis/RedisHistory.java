@@ -57,6 +57,11 @@ public record RedisHistory(Function<Request, Future<@Nullable Response>> redis, 
 
     @Override
     public Future<Page> read(Query query) {
+        return read(query, Integer.MAX_VALUE);
+    }
+
+    /** Also marks the page as incomplete if a stream of this maximum length was trimmed within the period. */
+    public Future<Page> read(Query query, int maxLength) {
         Found runs = new Found(query);
         Found skips = new Found(query);
         String newest = query.before().map(place -> "(" + place).orElse("+");
@@ -68,7 +73,11 @@ public record RedisHistory(Function<Request, Future<@Nullable Response>> redis, 
         Future<Boolean> skipsRead =
                 query.skips() ? walk(names.skips(), newest, query.since(), skips) : Future.succeededFuture(true);
         return Future.all(runsRead, skipsRead)
-                .map(both -> page(query, runsRead.result() && skipsRead.result(), runs, skips));
+                .map(both -> page(
+                        query,
+                        runsRead.result() && skipsRead.result() && Math.max(runs.scanned, skips.scanned) < maxLength,
+                        runs,
+                        skips));
     }
 
     /**
@@ -132,12 +141,15 @@ public record RedisHistory(Function<Request, Future<@Nullable Response>> redis, 
         private final Query query;
         private final List<LiveEvent> events = new ArrayList<>();
 
+        private int scanned;
+
         Found(Query query) {
             this.query = query;
         }
 
         @Override
         public boolean test(LiveEvent event) {
+            scanned++;
             if (query.fits(event)) {
                 events.add(event);
             }

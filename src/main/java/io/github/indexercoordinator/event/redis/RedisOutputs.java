@@ -132,6 +132,7 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
     private static String last(String text) {
         return text.length() <= MOST_CHARACTERS
                 ? text
-                : text.substring(text.indexOf('\n', text.length() - MOST_CHARACTERS) + 1);
+                : "[earlier output omitted]\n"
+                        + text.substring(text.indexOf('\n', text.length() - MOST_CHARACTERS) + 1);
     }
 }

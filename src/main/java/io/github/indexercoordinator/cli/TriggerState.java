@@ -1,0 +1,83 @@
+package io.github.indexercoordinator.cli;
+
+import io.github.indexercoordinator.cli.ObservedRun.Origin;
+import io.github.indexercoordinator.cli.ObservedRun.Stage;
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.lock.Ask;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a job's ledger says about one trigger.
+ *
+ * @param last the job's newest run; empty if there is none
+ * @param locked whether the job's lock is held
+ * @param wanted the smallest fence of a run that answers the trigger; empty if the ledger does not know the trigger,
+ *     or if it was read through a node
+ * @param done whether such a run has completed
+ * @param retryPending whether the job's last failure is not final yet
+ */
+record TriggerState(
+        Optional<ObservedRun> last, boolean locked, Optional<Long> wanted, boolean done, boolean retryPending) {
+    /** @param remember how long the nodes treat a trigger id as used */
+    static TriggerState of(LockStatus status, String triggerId, Duration remember) {
+        Ledger ledger = status.ledger();
+        RunInfo info = ledger.last().info();
+        long oldest = status.clock() - remember.toMillis() * 1000;
+        Optional<Long> wanted =
+                Optional.ofNullable(ledger.ids().get(Ask.key(triggerId))).filter(fence -> fence > oldest);
+        boolean retryPending = Retry.outstanding(ledger).isPresent();
+        ObservedRun last = new ObservedRun(
+                ledger.fence(),
+                info.trigger(),
+                Origin.of(info.kind(), info.source(), !info.previousRun().isEmpty()),
+                stage(info.outcome(), ledger.fence() <= ledger.settled(), retryPending),
+                info.outcome(),
+                info.failures().error());
+        return new TriggerState(
+                Optional.of(last).filter(run -> run.fence() > 0),
+                status.holder().isPresent(),
+                wanted,
+                wanted.isPresent() && status.done(triggerId),
+                retryPending);
+    }
+
+    /** Reads the response to {@code GET /api/indexers/JOB?triggerId=ID}. */
+    static TriggerState of(JsonObject status) {
+        boolean done = Boolean.TRUE.equals(status.getValue("done"));
+        boolean retryPending = Boolean.TRUE.equals(status.getValue("retryPending"));
+        Optional<ObservedRun> last = Optional.ofNullable(status.getJsonObject("lastRun"))
+                .map(run -> {
+                    String source = EventText.of(run, "source");
+                    String outcome = EventText.of(run, "outcome");
+                    return new ObservedRun(
+                            run.getLong("fence", 0L),
+                            EventText.of(run, "triggerId"),
+                            Origin.of(RunKind.of(source), source, run.getInteger("attempt", 1) > 1),
+                            stage(outcome, done, retryPending),
+                            outcome,
+                            EventText.of(run, "error"));
+                });
+        return new TriggerState(last, status.getBoolean("held"), Optional.empty(), done, retryPending);
+    }
+
+    private static Stage stage(String outcome, boolean settled, boolean retryPending) {
+        if (outcome.isEmpty()) {
+            return Stage.RUNNING;
+        }
+        if (!settled) {
+            return Stage.AWAITS_REPEAT;
+        }
+        return retryPending ? Stage.AWAITS_RETRY : Stage.FINAL;
+    }
+
+    /** Whether a node has stored the trigger, which confirms it even if the node's event was lost. */
+    boolean accepted() {
+        return wanted.isPresent() || done;
+    }
+}
