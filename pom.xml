@@ -25,6 +25,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.0</junit.version>
+    <logback.configurator>META-INF/services/ch.qos.logback.classic.spi.Configurator</logback.configurator>
     <logback.version>1.5.38</logback.version>
     <!-- The one that vertx-micrometer-metrics of the stack is built with; the stack does not manage the registry. -->
     <micrometer.version>1.17.2</micrometer.version>
@@ -78,6 +79,8 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
+      <!-- An application that embeds a node chooses its own logging backend. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -234,7 +237,6 @@
   </dependencies>
 
   <build>
-    <finalName>indexer-coordinator</finalName>
     <resources>
       <resource>
         <filtering>false</filtering>
@@ -285,11 +287,29 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>io.github.git-commit-id</groupId>
+        <artifactId>git-commit-id-maven-plugin</artifactId>
+        <version>9.0.2</version>
+        <configuration>
+          <failOnNoGitDirectory>false</failOnNoGitDirectory>
+          <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
+          <includeOnlyProperties>git.commit.id.abbrev</includeOnlyProperties>
+          <useNativeGit>true</useNativeGit>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>revision</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <version>2.9.1</version>
         <configuration>
-          <outputName>${project.build.finalName}.cdx</outputName>
+          <outputName>${project.artifactId}.cdx</outputName>
           <outputFormat>json</outputFormat>
           <includeTestScope>false</includeTestScope>
         </configuration>
@@ -368,6 +388,7 @@
         <version>3.5.2</version>
         <configuration>
           <argLine>${surefire.argLine}</argLine>
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
             <!-- Without a registry the images that Testcontainers starts for itself (reaper, disk check, gateway) are pulled for minutes, in vain. -->
             <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
@@ -395,6 +416,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
+        <configuration>
+          <excludes>
+            <!-- Only the executable jar may take over Logback's configuration. -->
+            <exclude>${logback.configurator}</exclude>
+          </excludes>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -407,6 +434,8 @@
         <version>3.6.0</version>
         <configuration>
           <createDependencyReducedPom>false</createDependencyReducedPom>
+          <!-- The Maven artifact stays thin, for applications that embed a node. -->
+          <outputFile>${project.build.directory}/indexer-coordinator.jar</outputFile>
           <filters>
             <filter>
               <artifact>org.webjars.npm:uplot</artifact>
@@ -437,6 +466,10 @@
                 <Multi-Release>true</Multi-Release>
                 <Implementation-Version>${project.version}</Implementation-Version>
               </manifestEntries>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>${logback.configurator}</resource>
+              <file>${project.build.outputDirectory}/${logback.configurator}</file>
             </transformer>
           </transformers>
         </configuration>

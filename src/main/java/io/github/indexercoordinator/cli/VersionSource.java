@@ -7,6 +7,6 @@ import picocli.CommandLine.IVersionProvider;
 final class VersionSource implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        return new String[] {"indexer-coordinator " + Version.current()};
+        return new String[] {"indexer-coordinator " + Version.withCommit()};
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.config.JarText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,6 +15,12 @@ public final class Version {
         return read("version");
     }
 
+    /** The version with the commit as build metadata, {@code 0.2.0+1a2b3c4}, if the jar was built from a clone. */
+    public static String withCommit() {
+        String commit = read("commit");
+        return commit.matches("[0-9a-f]+") ? current() + "+" + commit : current();
+    }
+
     /** Of the chart library, {@code 1.6.30}; its files lie in the jar under that name. */
     public static String uplot() {
         return read("uplot");
@@ -21,7 +28,7 @@ public final class Version {
 
     private static String read(String name) {
         Properties properties = new Properties();
-        try (InputStream in = Version.class.getResourceAsStream("/version.properties")) {
+        try (InputStream in = JarText.open("/version.properties")) {
             properties.load(in);
         } catch (IOException e) {
             throw new UncheckedIOException("version.properties cannot be read from the jar", e);

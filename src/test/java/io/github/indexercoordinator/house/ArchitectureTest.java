@@ -29,6 +29,7 @@ final class ArchitectureTest {
 
     /** From the top of the house to its foundations; the process itself stands above all. */
     private static final List<String> STOREYS = List.of(
+            "indexer",
             "cli",
             "node",
             "door",
