@@ -17,7 +17,17 @@ public record HealthCheck<S>(Function<S, Future<?>> routine, Function<S, Future<
         return new HealthCheck<>(test, test);
     }
 
-    static <S> HealthCheck<S> none() {
+    /** The same without the routine test, for a connection that may only ever read. */
+    public HealthCheck<S> onlyAfterFailures() {
+        return new HealthCheck<>(session -> Future.succeededFuture(), thorough);
+    }
+
+    <T> HealthCheck<T> through(Function<T, S> adapter) {
+        return new HealthCheck<>(routine.compose(adapter), thorough.compose(adapter));
+    }
+
+    /** Always passes. */
+    public static <S> HealthCheck<S> none() {
         return of(session -> Future.succeededFuture());
     }
 }

@@ -21,22 +21,35 @@ public final class RedisLink {
     /** Where the newest connection was opened to, or is being opened. */
     private volatile @Nullable RedisAddress target;
 
-    private Future<RedisAddress> looking = Future.failedFuture("nobody has looked yet");
+    private Future<RedisAddress> looking = Future.failedFuture("the server has not been located yet");
     private volatile boolean lookDue;
+
+    /** Runs scripts on one connection. */
+    @FunctionalInterface
+    public interface Scripts {
+        Future<@Nullable Response> run(RedisScript script, List<String> keys, List<String> arguments);
+    }
 
     /** Opens the connection, and keeps it open until {@link #close()}. */
     public RedisLink(Vertx vertx, RedisServer server, RandomGenerator random, LinkListener listener) {
         this(vertx, server, random, listener, RedisSession::requireScripts);
     }
 
-    /** @param run is asked for on each connection, before that counts as up */
-    public RedisLink(Vertx vertx, RedisServer server, RandomGenerator random, LinkListener listener, ServerRun run) {
+    /** Opens a lock store's connection, which reports to {@code run} and is up only while it passes a health check. */
+    public RedisLink(
+            Vertx vertx,
+            RedisServer server,
+            RandomGenerator random,
+            LinkListener listener,
+            ServerRun run,
+            HealthCheck<Scripts> health) {
         this(
                 vertx,
                 server,
                 random,
                 listener,
-                session -> session.requireScripts().compose(fit -> run.ask(session)));
+                session -> session.requireScripts().compose(fit -> run.ask(session)),
+                health.through(RedisLink::scripts));
     }
 
     /** @param greeting what must succeed on a new connection before it counts as up */
@@ -46,12 +59,22 @@ public final class RedisLink {
             RandomGenerator random,
             LinkListener listener,
             Function<RedisSession, Future<Void>> greeting) {
+        this(vertx, server, random, listener, greeting, HealthCheck.none());
+    }
+
+    private RedisLink(
+            Vertx vertx,
+            RedisServer server,
+            RandomGenerator random,
+            LinkListener listener,
+            Function<RedisSession, Future<Void>> greeting,
+            HealthCheck<RedisSession> health) {
         Link.Server<RedisSession> goal = new Link.Server<>(
                 server.title(),
                 server.name(),
                 server.timeout(),
                 () -> open(vertx, server, greeting),
-                HealthCheck.none(),
+                health,
                 RedisErrors::of,
                 RedisErrors::advice);
         link = new Link<>(vertx, goal, random, listener);
@@ -107,11 +130,22 @@ public final class RedisLink {
 
     /** Runs a script. */
     public Future<@Nullable Response> run(RedisScript script, List<String> keys, List<String> arguments) {
-        List<Object> all = new ArrayList<>(keys.size() + arguments.size() + 1);
-        all.add(keys.size());
-        all.addAll(keys);
-        all.addAll(arguments);
-        return link.use(session -> session.run(script, all.toArray()));
+        return link.use(session -> scripts(session).run(script, keys, arguments));
+    }
+
+    private static Scripts scripts(RedisSession session) {
+        return (script, keys, arguments) -> {
+            List<Object> all = new ArrayList<>(keys.size() + arguments.size() + 1);
+            all.add(keys.size());
+            all.addAll(keys);
+            all.addAll(arguments);
+            return session.run(script, all.toArray());
+        };
+    }
+
+    /** Reports a failed operation. The link reconnects if the thorough health check fails too. */
+    public void verify(Throwable cause) {
+        link.verify(cause);
     }
 
     /** Closes the connection and fails what is on its way. Completes when that is done; never fails; may be repeated. */

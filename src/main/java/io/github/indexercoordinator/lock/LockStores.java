@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -90,12 +91,37 @@ public record LockStores(List<Member> members, int quorum) {
                 >= quorum;
     }
 
-    /**
-     * Whether what a store has granted counts. Where a majority decides, a server that began anew may have forgotten a lock that it has
-     * promised: it has no vote until that lock has run out.
-     */
+    /** Whether a store's grant counts toward the length of a lease. In a majority, a restarted server's does not. */
     boolean votes(LockStore store, Duration ttl) {
-        return quorum == 1 || store.age().compareTo(ttl) >= 0;
+        return quorum == 1 || knowsAllLeases(store, ttl);
+    }
+
+    /** A server that has restarted may have lost a lease, which can still be in use for one TTL. */
+    private static boolean knowsAllLeases(LockStore store, Duration ttl) {
+        return store.age().compareTo(ttl) >= 0;
+    }
+
+    /** Whether these stores may grant a new lease. Every lease is in a required store, so one of those is enough. */
+    boolean mayGrant(Collection<LockStore> some, Duration ttl) {
+        List<LockStore> reliable =
+                some.stream().filter(store -> knowsAllLeases(store, ttl)).toList();
+        return enough(reliable) || reliable.stream().anyMatch(this::required);
+    }
+
+    /** The time until the next restarted store grants leases again; empty if none is waiting. */
+    Optional<Duration> restartWaitLeft(Duration ttl) {
+        return members.stream()
+                .map(Member::store)
+                .filter(store -> !knowsAllLeases(store, ttl))
+                .map(store -> ttl.minus(store.age()))
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Explains the wait after a Redis restart; empty if no store is waiting. */
+    public Optional<String> restartWait(Duration ttl) {
+        return restartWaitLeft(ttl)
+                .map(left -> "Redis has restarted and may have lost locks that are still in use;"
+                        + " it grants new locks in " + (left.toSeconds() + 1) + " s");
     }
 
     /**

@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,6 +253,8 @@ public final class Race {
         private final Set<LockStore> applied = new HashSet<>();
         private long now;
         private LastRun before = LastRun.NONE;
+        /** Whether this attempt continues a lease that the stores still hold, which a restarted Redis allows. */
+        private boolean renewal;
         /** What a store has shown instead of taking the write. */
         private @Nullable View refusal;
         /** The stores that have told the event which went with the write. */
@@ -292,6 +294,7 @@ public final class Race {
             copies.replaceAll((store, copy) -> copy.withUnknownFieldsOfNewest(stored));
             Obstacles obstacles = Obstacles.in(views, copies, contest.names(), token);
             before = joined.last();
+            renewal = stores.quorum() == 1 && unconfirmed == null && stores.enough(obstacles.ours());
             now = views.values().stream().mapToLong(View::clock).max().orElse(0);
             Answer answer = answer(
                     joined,
@@ -303,10 +306,11 @@ public final class Race {
             }
             if (!answer.granted()) {
                 forgottenSince = null;
+            } else if (!renewal && !stores.mayGrant(copies.keySet(), contest.ttl())) {
+                return seen ? deferred(joined, restartPoll()) : Future.succeededFuture(AGAIN);
             } else if (forgotten(joined.fence())) {
                 return deferred(joined, recovery());
-            } else if (!stores.enough(voters())) {
-                return unanswered();
+
             } else if (unconfirmed != null
                     && !unconfirmed.describes(answer.ledger().last())) {
                 return seen ? retract(joined, obstacles) : Future.succeededFuture(AGAIN);
@@ -367,15 +371,20 @@ public final class Race {
             return Future.succeededFuture(new Outcome.Unanswered(again, false));
         }
 
-        private Set<LockStore> voters() {
-            return copies.keySet().stream()
-                    .filter(store -> stores.votes(store, contest.ttl()))
-                    .collect(Collectors.toSet());
+        /** Not the whole wait at once, because another store may come back before it is over. */
+        private Duration restartPoll() {
+            return Collections.min(List.of(stores.restartWaitLeft(contest.ttl()).orElse(SOON), recovery()));
+        }
+
+        /** Whether the stores have restarted since they last showed the run. That loss has been waited out already. */
+        private boolean lostInRestart() {
+            Duration sinceConfirmed = asked.minus(memory.confirmed());
+            return copies.keySet().stream().allMatch(store -> store.age().compareTo(sinceConfirmed) < 0);
         }
 
         /** Whether too few stores show the last run, and a living holder has not had the time yet to take its lock back. */
         private boolean forgotten(long fence) {
-            if (stores.remember(copies.values(), fence) || (forgottenSince == null && mayBeGone())) {
+            if (stores.remember(copies.values(), fence) || lostInRestart() || (forgottenSince == null && mayBeGone())) {
                 forgottenSince = null;
                 return false;
             }
@@ -501,7 +510,8 @@ public final class Race {
 
         private Future<Outcome> granted(Answer answer) {
             boolean useful = stores.until(ends).compareTo(clock.now().plus(contest.stopping())) > 0;
-            if (!stores.enough(ends.keySet()) || !useful) {
+            boolean allowed = renewal || stores.mayGrant(ends.keySet(), contest.ttl());
+            if (!stores.enough(ends.keySet()) || !allowed || !useful) {
                 return unanswered();
             }
             memory.learn(answer.ledger());

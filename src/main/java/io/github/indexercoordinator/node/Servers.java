@@ -14,8 +14,10 @@ import io.github.indexercoordinator.event.redis.LiveOutputs;
 import io.github.indexercoordinator.event.redis.RedisHistory;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.link.DatabaseSessions;
+import io.github.indexercoordinator.link.HealthCheck;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.LinkListener;
+import io.github.indexercoordinator.link.LinkPair;
 import io.github.indexercoordinator.link.MysqlAddress;
 import io.github.indexercoordinator.link.MysqlReads;
 import io.github.indexercoordinator.link.MysqlSessions;
@@ -24,6 +26,7 @@ import io.github.indexercoordinator.link.RedisServer;
 import io.github.indexercoordinator.link.SentinelGroup;
 import io.github.indexercoordinator.link.ServerRun;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.StoreHealth;
@@ -155,12 +158,25 @@ public final class Servers {
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < forWrites.size(); i++) {
             String name = RedisLockStore.NAME + (forWrites.size() == 1 ? "" : "-" + (i + 1));
-            ServerRun run = new ServerRun();
-            RedisLink writes = redisLink(forWrites.get(i), health.of(name), run);
-            RedisLink looks = looksRole.equals(role) ? writes : redisLink(forLooks.get(i), LinkListener.NONE, run);
+            ServerRun run = new ServerRun(
+                    addresses.redlock() || configuration.redis().waitAfterStart(),
+                    eventNames(configuration).stream() + ":durable-since");
+            LinkPair links = new LinkPair(health.of(name));
+            HealthCheck<RedisLink.Scripts> writable = RedisLockStore.writeCheck(configuration.lockKeys());
+            boolean shared = looksRole.equals(role);
+            RedisLink writes =
+                    redisLink(forWrites.get(i), links.writes(), run, shared ? writable.onlyAfterFailures() : writable);
+            RedisLink looks = shared ? writes : redisLink(forLooks.get(i), links.reads(), run, HealthCheck.none());
             redis.add(new RedisPart(name, looks, run));
             members.add(new Member(
-                    migrating(new RedisLockStore(name, writes, looks, redisKeys(), run::age), looks),
+                    migrating(
+                            new RedisLockStore(
+                                    name,
+                                    writes,
+                                    looks,
+                                    redisKeys(),
+                                    () -> run.sinceDataLoss().orElse(LockStore.FOREVER)),
+                            looks),
                     configuration.redis().required() && !addresses.redlock(),
                     configuration.redis().commandTimeout()));
         }
@@ -182,10 +198,9 @@ public final class Servers {
                 configuration.triggers().remember());
     }
 
-    private RedisLink redisLink(RedisServer server, LinkListener listener, ServerRun run) {
-        return addresses.redlock()
-                ? new RedisLink(vertx, server, new SecureRandom(), listener, run)
-                : new RedisLink(vertx, server, new SecureRandom(), listener);
+    private RedisLink redisLink(
+            RedisServer server, LinkListener listener, ServerRun run, HealthCheck<RedisLink.Scripts> check) {
+        return new RedisLink(vertx, server, new SecureRandom(), listener, run, check);
     }
 
     private MysqlLockStore mysqlStore(MysqlSettings settings, String role) {
@@ -437,7 +452,7 @@ public final class Servers {
             String before =
                     part.run().id().isEmpty() ? null : known.put(part.run().id(), part.name());
             if (before != null) {
-                faults.add("redis.uris: %s and %s are one and the same server; topology redlock needs independent ones"
+                faults.add("redis.uris: %s and %s are the same server; topology redlock requires independent servers"
                         .formatted(before, part.name()));
             }
         }

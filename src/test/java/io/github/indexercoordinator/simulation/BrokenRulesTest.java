@@ -50,12 +50,13 @@ final class BrokenRulesTest {
                 "only a run that begins after a trigger will do ~ lock.Decision ~ heard <= fence && fence <= sight.clock() ~ fence > 0 ~ redis,queue",
                 "a fence is larger than all before ~ lock.Decision ~ Math.max(last.fence() + 1, need) ~ 0 ~ mysql,queue,jump",
                 "a living holder is given time when all have forgotten ~ lock.Race ~ asked.minus(forgottenSince).compareTo(recovery()) < 0 ~ false ~ redis,queue",
+                "a restarted Redis grants nothing for one TTL ~ lock.LockStores ~ store.age().compareTo(ttl) >= 0 ~ true ~ redis,queue",
                 "a lease counts from before it was asked for ~ lock.Race ~ ends.put(store, sent.plus(contest.lease())) ~ ends.put(store, clock.now().plus(contest.lease())) ~ mysql,queue",
                 "a lease is shorter than the lock ~ lock.Race ~ ttl.multipliedBy(99).dividedBy(100).minusMillis(2) ~ ttl.multipliedBy(2) ~ mysql,queue",
                 "required stores must have the lock ~ lock.LockStores ~ members.stream().filter(Member::required).allMatch ~ members.stream().filter(member -> false).allMatch ~ redis+mysql!,queue",
                 "a majority must have the lock ~ lock.LockStores ~ members = List.copyOf(members) ~ quorum = 1; members = List.copyOf(members) ~ redlock3,queue,jump",
                 "only a completed run settles what is owed ~ lock.Ledger ~ completed ? Math.max(settled, run.fence()) : settled ~ Math.max(settled, run.fence()) ~ redis,queue",
-                "a command ends with its lease, whatever its node does ~ run.Run ~ process.extend(GuardTerm.of(until, ~ process.extend(GuardTerm.of(until.plusSeconds(9), ~ mysql,queue",
+                "a command ends with its lease, whatever its node does ~ run.LeasedWork ~ process.extend(GuardTerm.of(until, ~ process.extend(GuardTerm.of(until.plusSeconds(9), ~ mysql,queue",
             })
     void isNoticed(String rule, String type, String right, String wrong, String fleet) throws Exception {
         Map<String, Long> usual = USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, SCHEDULES));

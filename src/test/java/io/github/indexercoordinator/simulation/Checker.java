@@ -97,7 +97,9 @@ final class Checker {
         for (Server server : servers) {
             if (tenures.holds(first, server) && tenures.holds(second, server)) {
                 common = true;
-                forgot |= !strict && tenures.since(first, server, server.forgotAt);
+                // A restart excuses nothing, unless an optional MySQL has granted the second run on its own.
+                long lossAt = grantedByMysql(second) ? server.forgotAt : server.flushedAt;
+                forgot |= !strict && tenures.since(first, server, lossAt);
                 jumped += tenures.since(first, server, server.jumpedAt) ? 1 : 0;
             } else if ((tenures.holds(first, server) && !tenures.missed(second, server))
                     || (tenures.holds(second, server)
@@ -114,6 +116,10 @@ final class Checker {
         } else {
             findings.note(forgot ? "overlap, for a store forgot" : "FAULT overlap");
         }
+    }
+
+    private boolean grantedByMysql(Command run) {
+        return servers.stream().anyMatch(server -> !server.announces && tenures.holds(run, server));
     }
 
     private void fence(Command next) {

@@ -56,6 +56,7 @@ final class Faults {
             }
             case 10 -> {
                 if (server.announces) {
+                    server.flushedAt = world.now();
                     server.forget(world.chance(0.7));
                 }
             }
@@ -87,8 +88,8 @@ final class Faults {
 
     private void restart(Server server, long time) {
         server.downUntil = world.now() + time;
-        server.startedAt = server.downUntil;
         if (server.announces) {
+            server.startedAt = server.downUntil;
             nodes.forEach(node -> node.unsubscribed(server));
             if (world.chance(0.5)) {
                 server.forget(world.chance(0.7));

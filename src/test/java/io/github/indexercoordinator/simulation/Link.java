@@ -43,6 +43,7 @@ final class Link implements LockStore {
         return server.announces;
     }
 
+    /** As with {@code redis.waitAfterStart}: a node also knows of restarts from before its own start. */
     @Override
     public Duration age() {
         return Duration.ofMillis(server.age() / MS);

@@ -30,6 +30,9 @@ final class Server {
     boolean readOnly;
     long startedAt = -1;
     long forgotAt = -1;
+    /** When it last lost data without a restart, as by FLUSHALL or eviction. */
+    long flushedAt = -1;
+
     long jumpedAt = -1;
     /** How often each event of a run was told, by its name and the run's token. */
     final Map<String, Integer> told = new HashMap<>();

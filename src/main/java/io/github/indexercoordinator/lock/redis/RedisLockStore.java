@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.lock.redis;
 
 import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.link.HealthCheck;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.link.RedisScript;
 import io.github.indexercoordinator.lock.LockStore;
@@ -26,6 +27,8 @@ public final class RedisLockStore implements LockStore {
     private static final RedisScript STORE = RedisScript.ofResource("/lua/store.lua");
 
     /** Longer than a year, so that even a yearly job keeps its last run until it is overdue. */
+    private static final RedisScript PROBE = RedisScript.ofResource("/lua/probe.lua");
+
     private static final Duration KEPT = Duration.ofDays(400);
 
     private static final int LEDGER = 2;
@@ -53,6 +56,15 @@ public final class RedisLockStore implements LockStore {
         this.looks = looks;
         this.keys = keys;
         this.age = age;
+    }
+
+    /** The health check for a connection that writes locks. */
+    public static HealthCheck<RedisLink.Scripts> writeCheck(LockKeys locks) {
+        String lock = locks.of("#probe");
+        List<String> probed = List.of(lock, RedisKeys.ledgerOf(lock));
+        return new HealthCheck<>(
+                scripts -> scripts.run(PROBE, probed, List.of("0")),
+                scripts -> scripts.run(PROBE, probed, List.of("1")));
     }
 
     @Override
@@ -154,7 +166,7 @@ public final class RedisLockStore implements LockStore {
 
     private static View view(@Nullable Response answer, List<String> names) {
         if (answer == null) {
-            throw new IllegalStateException("Redis has not answered as store.lua does");
+            throw new IllegalStateException("unexpected empty response from store.lua");
         }
         List<Lock> locks = new ArrayList<>(names.size());
         for (int i = FIRST_LOCK; i < answer.size(); i += 2) {

@@ -1,0 +1,14 @@
+-- Tests whether the server accepts lock writes, and leaves nothing behind.
+-- KEYS: a lock and a ledger that do not exist. ARGV: '1' to use every command of a lease renewal.
+-- With XX nothing is written, logged or replicated, but the server refuses it whenever it would refuse a write.
+redis.call('SET', KEYS[1], 'probe', 'XX', 'PX', 1)
+if ARGV[1] == '1' then
+  redis.call('TIME')
+  redis.call('GET', KEYS[1])
+  redis.call('PTTL', KEYS[1])
+  redis.call('HGET', KEYS[2], 'ledger')
+  redis.call('EXPIRE', KEYS[2], 1)
+  redis.call('HSET', KEYS[2], 'ledger', 'probe')
+  redis.call('DEL', KEYS[2])
+end
+return 1
