@@ -2,6 +2,7 @@ package io.github.indexercoordinator;
 
 import io.github.indexercoordinator.cli.CommandLines;
 import io.github.indexercoordinator.cli.HostParts;
+import io.github.indexercoordinator.cli.ProcessEncoding;
 import io.github.indexercoordinator.cli.StatusText;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
@@ -16,6 +17,7 @@ import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.SystemBootClock;
 import java.time.Clock;
 import java.util.List;
+import picocli.CommandLine;
 
 /** The whole of {@code java -jar}. */
 public final class Main {
@@ -23,12 +25,15 @@ public final class Main {
 
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
+        System.exit(ProcessEncoding.execute(() -> commandLine(args), args));
+    }
+
+    private static CommandLine commandLine(String[] args) {
         BootClock clock = SystemBootClock.ofThisHost();
         ConfigurationSource source =
                 ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess().forArguments(List.of(args)));
-        System.exit(CommandLines.create(
-                        source, node(clock, source), new HostParts(clock, System.getenv(), () -> launcher(clock)))
-                .execute(args));
+        return CommandLines.create(
+                source, node(clock, source), new HostParts(clock, System.getenv(), () -> launcher(clock)));
     }
 
     private static ForegroundNode node(BootClock clock, ConfigurationSource source) {

@@ -5,10 +5,12 @@ import io.github.indexercoordinator.doctor.CommandChecks;
 import io.github.indexercoordinator.doctor.Finding;
 import io.github.indexercoordinator.doctor.Finding.Grade;
 import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.GuardTools;
 import io.github.indexercoordinator.log.LogSetup;
 import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -77,6 +79,12 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
     private Finding guard() {
         try {
             var unused = root.host().launchers().create();
+            if (!Files.isWritable(GuardTools.temporaryDirectory())) {
+                return Finding.warning(
+                        "host",
+                        "exec cannot write to " + GuardTools.temporaryDirectory(),
+                        "set TMPDIR to a writable directory");
+            }
             return Finding.ok("host", "commands can be started and ended here");
         } catch (CommandStartException missing) {
             return Finding.problem("host", String.valueOf(missing.getMessage()), "install it");

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Purpose;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,6 +26,8 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         nodes.prepare();
-        return nodes.run(root.configuration(Purpose.NODE));
+        Configuration configuration = root.configuration(Purpose.NODE);
+        ProcessEncoding.checkJobs(configuration);
+        return nodes.run(configuration);
     }
 }
