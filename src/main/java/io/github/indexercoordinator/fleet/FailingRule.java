@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet;
 
+import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
@@ -20,7 +21,7 @@ final class FailingRule implements HealthRule {
     public void check(FleetSnapshot fleet, Findings findings) {
         for (JobStatus job : fleet.jobs()) {
             int failures = Retry.finalFailures(job.lock().ledger());
-            if (failures > 0) {
+            if (failures > 0 && !AtMostOnce.lastFailureWasAbandoned(job.lock().ledger())) {
                 findings.report(lastRunFailed(job, failures, fleet));
                 continue;
             }

@@ -15,11 +15,14 @@ public final class HealthRules {
             new StoreDownRule(),
             new NoNodesRule(),
             new NodeGoneRule(),
+            new NoEligibleNodeRule(),
+            new OldNodeRule(),
             new DuplicateNodeRule(),
             new DatabaseMismatchRule(),
             new ConfigMismatchRule(),
             new LedgerFaultRule(),
             new BlockedRule(),
+            new InterruptedRule(),
             new FailingRule(),
             new HungRule(),
             new OverdueRule(),
@@ -30,7 +33,7 @@ public final class HealthRules {
 
     /** The kinds that the rules report. Nodes add further kinds through {@link LocalProblems}. */
     public static List<String> kinds() {
-        return ALL.stream().map(HealthRule::kind).toList();
+        return ALL.stream().map(HealthRule::kind).distinct().toList();
     }
 
     /** Applies every rule, and adds the problems that nodes report about themselves. */

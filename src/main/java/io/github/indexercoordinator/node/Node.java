@@ -26,6 +26,7 @@ import io.github.indexercoordinator.event.redis.RedisEvents;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
 import io.github.indexercoordinator.fleet.FleetMonitor;
+import io.github.indexercoordinator.fleet.LiveNodeReader;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.http.ContentionRoutes;
 import io.github.indexercoordinator.http.DashboardRoutes;
@@ -283,7 +284,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                 SecretMask.following(live),
                 servers.sessions(host.clock()),
                 magento.plans(),
-                JobPeers.of(live, JobPeers.none().liveNodes()));
+                JobPeers.of(live, new LiveNodeReader(configuration, FleetSide.sources(configuration, servers))::read));
     }
 
     FleetMonitor monitor() {

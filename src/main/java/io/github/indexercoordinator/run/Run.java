@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.RunOutcome;
@@ -44,6 +45,7 @@ final class Run implements Lease.Listener {
     private final IndexerSettings settings;
     private final RunResources resources;
     private final RunEvents events;
+    private final Memory memory;
     private final Timers timers;
     private final WorkHost host;
     private final LeasedWork work;
@@ -62,6 +64,7 @@ final class Run implements Lease.Listener {
     private Duration toldUntil = Duration.ZERO;
     private Timers.@Nullable Timer nextCommand;
     private Timers.@Nullable Timer timeout;
+    private boolean commandRan;
     private boolean finished;
 
     Run(
@@ -78,6 +81,7 @@ final class Run implements Lease.Listener {
         this.settings = settings;
         this.resources = resources;
         this.events = events;
+        this.memory = memory;
         this.timers = timers;
         host = new WorkHost(
                 resources.stores(), resources.database(), timers, resources.clock(), resources.random(), context);
@@ -217,6 +221,7 @@ final class Run implements Lease.Listener {
     }
 
     private void ended(GuardedProcess.Ending ending) {
+        commandRan = true;
         worked = age();
         soFar = Optional.of(RunResult.of(ending.exitCode()));
         if (ending.killedChildren()) {
@@ -285,7 +290,7 @@ final class Run implements Lease.Listener {
 
     private void release() {
         RunOutcome outcome = outcome();
-        CoordinatorEvent event = events.released(
+        CoordinatorEvent.Released result = events.released(
                 run(),
                 stores(),
                 outcome,
@@ -299,11 +304,25 @@ final class Run implements Lease.Listener {
         long now = resources.wallClock().millis();
         LastRun end = guardFailed ? run().over(outcome.label(), now) : run().ended(outcome.label(), detail, now);
         LastRun ended = outcome.completed() && outcome != RunOutcome.SUCCEEDED ? end.because(why(outcome)) : end;
-        work.release(ledger -> ledger.ended(ended, outcome.completed()), events.announcement(run(), event))
-                .onSuccess(announced -> {
-                    resources.publisher().publish(event, announced);
-                    over.complete();
-                });
+        Settlement settlement = settle(ended, outcome);
+        CoordinatorEvent event = settlement.addTo(result);
+        work.release(settlement.change(), events.announcement(run(), event)).onSuccess(announced -> {
+            resources.publisher().publish(event, announced);
+            over.complete();
+        });
+    }
+
+    private Settlement settle(LastRun ended, RunOutcome outcome) {
+        if (outcome == RunOutcome.SUCCEEDED) {
+            return Settlement.ofSuccess(ended, resources.peers().dependentsOf().apply(settings.id()));
+        }
+        if (outcome.completed()) {
+            long now = memory.storeClock(resources.clock().now());
+            return Settlement.ofFailure(ended, settings.policy().retries(), memory.ledger(), now);
+        }
+        return commandRan && settings.policy().onInterrupt() == OnInterrupt.FAIL
+                ? Settlement.ofAbandoned(ended)
+                : Settlement.ofHandoff(ended);
     }
 
     /** What a command has said before somebody killed it tells nothing. */

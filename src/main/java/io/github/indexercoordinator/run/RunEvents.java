@@ -58,7 +58,7 @@ public final class RunEvents implements Race.Announcing {
      * @param worked how long its commands did
      * @param held how long the lock was held
      */
-    public CoordinatorEvent released(
+    public CoordinatorEvent.Released released(
             LastRun run,
             List<String> stores,
             RunOutcome outcome,

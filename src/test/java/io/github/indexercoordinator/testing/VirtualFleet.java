@@ -1,0 +1,191 @@
+package io.github.indexercoordinator.testing;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.InstallationException;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.followup.FollowUpLoop;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.run.Indexer;
+import io.github.indexercoordinator.run.JobPeers;
+import io.github.indexercoordinator.run.RunOutputs;
+import io.github.indexercoordinator.run.RunPlans;
+import io.github.indexercoordinator.run.RunResources;
+import io.github.indexercoordinator.time.Timers;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Nodes with the real job and follow-up logic on one in-memory store, under virtual time that starts at 01:00 UTC. They
+ * receive no events, as with MySQL alone.
+ */
+public final class VirtualFleet {
+    private final VirtualTime time = new VirtualTime();
+    private final InstantSource wallClock = () -> Instant.EPOCH.plus(time.now());
+    private final SilenceableStore store =
+            new SilenceableStore("mysql", () -> time.now().toNanos() / 1000);
+    private final LockStores stores =
+            new LockStores(List.of(new LockStores.Member(store, false, Duration.ofSeconds(1))));
+    private final ScriptedLauncher launcher = new ScriptedLauncher();
+    private final List<ScriptedLauncher.Command> commands = new ArrayList<>();
+    private final List<JsonObject> events = new ArrayList<>();
+    private final Map<String, VirtualNode> nodes = new LinkedHashMap<>();
+    private final AtomicInteger tokens = new AtomicInteger();
+    private final Random random = new Random(1);
+    private final Path folder;
+
+    public VirtualFleet(Path folder) {
+        this.folder = folder;
+        launcher.working(commands::add);
+    }
+
+    public void start(String yaml, String... names) throws Exception {
+        Path file = Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\n" + yaml);
+        for (String name : names) {
+            ConfigurationLoader loader =
+                    new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, (root, discover) -> {
+                        throw new InstallationException("there is no Magento in this test");
+                    });
+            nodes.put(name, new VirtualNode(loader.load(file)));
+        }
+        advanceSeconds(1);
+    }
+
+    /** None of the node's timers fires any more. */
+    public void kill(String node) {
+        nodes.remove(node);
+    }
+
+    public void advanceSeconds(long seconds) {
+        time.advance(Duration.ofSeconds(seconds));
+    }
+
+    public Indexer job(String node, String job) {
+        return Objects.requireNonNull(nodes.get(node)).job(job);
+    }
+
+    /** Sends a trigger to one node, and returns its decision as {@code EVENT REASON}. */
+    @CanIgnoreReturnValue
+    public String trigger(String node, String job, String id) {
+        Promise<JsonObject> decision = Promise.promise();
+        job(node, job).trigger(new Trigger(job, Optional.of(id), "test"), decision::complete);
+        JsonObject event = decision.future().result();
+        return event.getString("event") + " " + event.getString("reason");
+    }
+
+    /** Every command started so far, as {@code JOB@NODE#ATTEMPT}. */
+    public List<String> runs() {
+        return commands.stream()
+                .map(command -> command.command().environment())
+                .map(env -> "%s@%s#%s"
+                        .formatted(
+                                env.get("INDEXER_ID"),
+                                env.getOrDefault("INDEXER_LOCK_OWNER", "").replaceFirst(":.*", ""),
+                                env.get("INDEXER_ATTEMPT")))
+                .toList();
+    }
+
+    /** Lets the command at this index of {@link #runs()} exit. */
+    public void exit(int run, int code) {
+        commands.get(run).exit(code);
+    }
+
+    /** The value of a field in each event of this name. */
+    public List<String> published(String event, String field) {
+        return events.stream()
+                .filter(json -> json.getString("event").equals(event))
+                .map(json -> String.valueOf(json.getValue(field)))
+                .toList();
+    }
+
+    public SilenceableStore store() {
+        return store;
+    }
+
+    public LockOperations operations() {
+        return new LockOperations(stores);
+    }
+
+    public Ledger ledger(String job) {
+        return operations().status(job).result().ledger();
+    }
+
+    private final class VirtualNode implements Timers {
+        private final Map<String, Indexer> jobs = new LinkedHashMap<>();
+
+        VirtualNode(Configuration configuration) {
+            RunResources resources = resources(configuration);
+            configuration
+                    .indexers()
+                    .forEach((id, settings) -> jobs.put(id, new Indexer(settings, resources, this, Runnable::run)));
+            jobs.values().forEach(Indexer::start);
+            new FollowUpLoop(
+                            configuration.node(),
+                            operations(),
+                            trigger -> job(trigger.indexer()).trigger(trigger, decision -> {}),
+                            this,
+                            wallClock,
+                            Duration.ofSeconds(1))
+                    .watch(configuration.indexers().values());
+        }
+
+        Indexer job(String id) {
+            return Objects.requireNonNull(jobs.get(id));
+        }
+
+        @Override
+        public Timer after(Duration delay, Runnable action) {
+            return time.after(delay, () -> {
+                if (nodes.containsValue(this)) {
+                    action.run();
+                }
+            });
+        }
+
+        private RunResources resources(Configuration configuration) {
+            String node = configuration.node();
+            EventJson json = new EventJson(node);
+            return new RunResources(
+                    node,
+                    stores,
+                    launcher,
+                    time,
+                    wallClock,
+                    (event, announced) -> events.add(json.write(event)),
+                    json,
+                    name -> () -> {},
+                    () -> "%s:1:%016d".formatted(node, tokens.incrementAndGet()),
+                    random,
+                    configuration::lockKey,
+                    configuration.triggers().remember(),
+                    /* hears= */ false,
+                    0,
+                    new RunOutputs(time),
+                    line -> line,
+                    Optional.empty(),
+                    RunPlans.ONE_COMMAND,
+                    JobPeers.of(
+                            new LiveConfiguration(configuration),
+                            () -> Future.succeededFuture(List.copyOf(nodes.keySet()))));
+        }
+    }
+}
