@@ -138,14 +138,16 @@ public final class OverviewRoutes implements HttpRoutes {
             List<JsonObject> events = past.getJsonArray("events").stream()
                     .map(JsonObject.class::cast)
                     .toList();
-            Optional<Duration> tooLong =
-                    RunLengths.of(events, indexer.timeout()).tooLong();
+            RunLengths lengths = RunLengths.of(events, indexer.timeout());
             all.add(settings(indexer)
-                    .put("tooLongMs", tooLong.map(Duration::toMillis).orElse(null))
+                    .put("tooLongMs", lengths.tooLong().map(Duration::toMillis).orElse(null))
+                    .put("usualMs", lengths.usual().map(Duration::toMillis).orElse(null))
+                    .put("runs", RunSummaries.of(events))
                     .mergeIn(past)
                     .put("events", TokenRule.visible(request, events.stream())));
         });
         return head(clock.instant())
+                .put("complete", known.partial().isEmpty())
                 .put("partial", new JsonArray(known.partial()))
                 .put("hoursFrom", known.since().toString())
                 .put("until", known.until().toString())
@@ -183,7 +185,23 @@ public final class OverviewRoutes implements HttpRoutes {
                 .put("stores", seen)
                 .mergeIn(fleet.get())
                 .put("locks", named("indexer", known))
-                .put("groups", named("group", held));
+                .put("groups", groups(held, known.values()));
+    }
+
+    /** A group has the fields of a job's lock. It has no ledger, so the run's details come from the job holding it. */
+    private static JsonArray groups(Map<String, JsonObject> groups, Collection<JsonObject> jobs) {
+        JsonArray all = named("group", groups);
+        for (int i = 0; i < all.size(); i++) {
+            JsonObject group = all.getJsonObject(i);
+            List.of("fence", "lastRun", "lastDetail", "waiting", "paused").forEach(group::putNull);
+            String owner = group.getString("holderOwner");
+            jobs.stream()
+                    .filter(job -> owner != null && owner.equals(job.getString("holderOwner")))
+                    .findFirst()
+                    .ifPresent(job ->
+                            group.put("fence", job.getValue("fence")).put("intoRunMs", job.getValue("intoRunMs")));
+        }
+        return all;
     }
 
     private static JsonArray named(String as, Map<String, JsonObject> locks) {

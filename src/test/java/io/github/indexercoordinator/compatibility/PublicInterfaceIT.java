@@ -33,7 +33,7 @@ final class PublicInterfaceIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "FORMAT_2")
+    @EnumSource
     void nothingWasRemoved(Release release) throws Exception {
         List<String> missing = new ArrayList<>(Files.readAllLines(release.fixture("interface.txt")));
         missing.removeAll(observed);
