@@ -3,6 +3,7 @@ package io.github.indexercoordinator.event;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.CoordinatorEvent.Heartbeat;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +47,8 @@ public final class RecentEvents implements EventPublisher {
      * @param identity what it has in common with itself told again
      */
     public record Told(EventId id, String indexer, String text, String identity) {
-        private static Told of(JsonObject event) {
+        /** An event that has no id yet. */
+        public static Told of(JsonObject event) {
             String text = event.encode();
             String indexer = event.getValue("indexer") instanceof String name ? name : "";
             return new Told(EventId.NONE, indexer, text, identity(event, text));
@@ -97,6 +99,16 @@ public final class RecentEvents implements EventPublisher {
     /** What came after an event, the oldest first, at most so many. */
     public synchronized List<Told> after(EventId seen, int most) {
         return events.tailMap(seen, false).values().stream().limit(most).toList();
+    }
+
+    /** Whether this process issued the id and still remembers every event after it. */
+    public synchronized boolean continuesFrom(EventId seen) {
+        return events.containsKey(seen) || (seen.equals(forgotten) && !seen.equals(EventId.NONE));
+    }
+
+    /** The time by the clock that numbers the events. */
+    public Instant now() {
+        return clock.instant();
     }
 
     /** Whether something that came after an event is remembered no longer. */

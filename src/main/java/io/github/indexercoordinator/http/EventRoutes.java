@@ -2,19 +2,23 @@ package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
+import io.github.indexercoordinator.event.EventJournal;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.RecentEvents.Told;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +32,21 @@ public final class EventRoutes implements HttpRoutes {
 
     private final Vertx vertx;
     private final RecentEvents events;
-    private final Set<EventStream> clients = new HashSet<>();
+    private final Optional<EventJournal> journal;
+    private final String node;
+    private final Map<EventStream, SubscriberFeed> clients = new HashMap<>();
     /** Whether the clients will be told soon that there are events: however many come, they are told once. */
     private final AtomicBoolean due = new AtomicBoolean();
 
     private Runnable unfollow = () -> {};
     private boolean stopping;
 
-    public EventRoutes(Vertx vertx, RecentEvents events) {
+    /** Without a journal, subscribers can resume only on this node, and only until it restarts. */
+    public EventRoutes(Vertx vertx, String node, RecentEvents events, Optional<EventJournal> journal) {
         this.vertx = vertx;
+        this.node = node;
         this.events = events;
+        this.journal = journal;
     }
 
     @Override
@@ -46,14 +55,18 @@ public final class EventRoutes implements HttpRoutes {
         Context here = vertx.getOrCreateContext();
         unfollow = events.follow(event -> told(event, here));
         // Ends with the verticle on whose context this is called.
-        vertx.setPeriodic(KEEP_ALIVE.toMillis(), due -> clients.forEach(EventStream::keepAlive));
+        vertx.setPeriodic(KEEP_ALIVE.toMillis(), due -> {
+            clients.keySet().forEach(EventStream::keepAlive);
+            // The journal may have grown while the subscription to Redis was down.
+            clients.values().forEach(SubscriberFeed::send);
+        });
     }
 
     @Override
     public void end() {
         stopping = true;
         unfollow.run();
-        List.copyOf(clients).forEach(EventStream::end);
+        List.copyOf(clients.keySet()).forEach(EventStream::end);
     }
 
     private void get(RoutingContext request) {
@@ -66,11 +79,12 @@ public final class EventRoutes implements HttpRoutes {
                             .formatted(PrintableText.excerpt(seen)));
         }
         if (stopping) {
-            throw new HttpException(503, "The node is stopping; ask another.");
+            throw new HttpException(503, "The node is stopping; use another node.");
         }
         if (clients.size() >= Limits.EVENT_READERS) {
             throw new HttpException(
-                    503, "This node tells events to %d readers already; ask another.".formatted(Limits.EVENT_READERS));
+                    503,
+                    "This node already has %d event subscribers; use another node.".formatted(Limits.EVENT_READERS));
         }
         open(request, after);
     }
@@ -80,25 +94,37 @@ public final class EventRoutes implements HttpRoutes {
                 Parameters.text(request, "indexer").orElse(""),
                 Parameters.flag(request, "heartbeats"),
                 TokenRule.known(request));
-        // Whoever sees the head hears all that comes from then on.
-        EventStream client =
-                new EventStream(request.request().connection(), request.response(), events, wish, events.place(after));
-        clients.add(client);
-        client.open();
+        EventStream client = new EventStream(request.request().connection(), request.response(), wish, this::gapEvent);
+        SubscriberFeed feed = journal.isPresent()
+                ? new JournalFeed(vertx, journal.get(), events, client)
+                : new MemoryFeed(events, client);
+        clients.put(client, feed);
+        request.response().drainHandler(drained -> feed.send());
+        feed.start(after);
         request.addEndHandler(ended -> {
             client.gone();
             clients.remove(client);
         });
     }
 
+    private JsonObject gapEvent(EventStream.Gap reason) {
+        return new JsonObject()
+                .put("v", 1)
+                .put("event", "gap")
+                .putNull("indexer")
+                .put("node", node)
+                .put("at", events.now().truncatedTo(ChronoUnit.MILLIS).toString())
+                .put("reason", reason.name().toLowerCase(Locale.ROOT));
+    }
+
     /** On any thread. */
     private void told(Told event, Context here) {
         if (event.heartbeat()) {
-            here.runOnContext(hop -> clients.forEach(client -> client.heartbeat(event)));
+            here.runOnContext(hop -> clients.keySet().forEach(client -> client.heartbeat(event)));
         } else if (due.compareAndSet(false, true)) {
             here.runOnContext(hop -> {
                 due.set(false);
-                clients.forEach(EventStream::send);
+                clients.values().forEach(SubscriberFeed::send);
             });
         }
     }

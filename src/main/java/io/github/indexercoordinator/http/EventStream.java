@@ -1,29 +1,25 @@
 package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.event.EventId;
-import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.RecentEvents.Told;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One client's server-sent events (WHATWG HTML, 9.2). Nothing is kept for it but its place among the events that the node remembers; a
- * client that falls behind them is dropped, and may come back with the last id it has seen. Used on the HTTP verticle's context only.
- */
+/** Writes one subscriber's server-sent events (WHATWG HTML, 9.2). Used on the HTTP verticle's context only. */
 final class EventStream {
     private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
-    private static final int PIECE = 10;
 
     private final HttpConnection connection;
     private final HttpServerResponse response;
-    private final RecentEvents events;
+    private final Function<Gap, JsonObject> gapEvent;
     private final Wish wish;
-    private EventId seen;
+    private Optional<EventId> lastFilteredOut = Optional.empty();
     private boolean over;
 
     /**
@@ -45,42 +41,49 @@ final class EventStream {
         }
     }
 
-    /** @param seen what comes after this event is sent */
-    EventStream(HttpConnection connection, HttpServerResponse response, RecentEvents events, Wish wish, EventId seen) {
+    /** Why events may be missing from the stream. */
+    enum Gap {
+        /** They are no longer stored. */
+        EXPIRED,
+        /** Redis is down. */
+        UNAVAILABLE
+    }
+
+    EventStream(HttpConnection connection, HttpServerResponse response, Wish wish, Function<Gap, JsonObject> gapEvent) {
         this.connection = connection;
         this.response = response;
-        this.events = events;
         this.wish = wish;
-        this.seen = seen;
-        response.drainHandler(drained -> send());
+        this.gapEvent = gapEvent;
     }
 
-    /** Sends the head, and after how many milliseconds to come back when the stream breaks. */
-    void open() {
-        response.setChunked(true).putHeader("Content-Type", "text/event-stream");
-        // Else nginx keeps events back until its buffer is full.
-        response.putHeader("X-Accel-Buffering", "no");
-        write("retry: 2000\n\n");
-        send();
-    }
-
-    /** Sends what has come meanwhile, as far as the client reads. */
-    void send() {
-        while (!over && !response.writeQueueFull()) {
-            List<Told> next = events.after(seen, PIECE);
-            if (next.isEmpty()) {
-                return;
-            }
-            if (events.forgotten(seen)) {
-                LOG.info("a reader of /api/events is too slow, and is dropped");
-                drop();
-                return;
-            }
-            next.stream()
-                    .filter(wish::fits)
-                    .forEach(event -> write("id: " + event.id() + "\ndata: " + wish.data(event) + "\n\n"));
-            seen = next.get(next.size() - 1).id();
+    /** Sends the headers, the reconnection delay, and optionally the id to resume from. */
+    void open(Optional<EventId> position) {
+        if (over) {
+            return;
         }
+        response.setChunked(true).putHeader("Content-Type", "text/event-stream");
+        // Otherwise nginx holds events back until its buffer is full.
+        response.putHeader("X-Accel-Buffering", "no");
+        write("retry: 2000\n" + idLine(position) + "\n");
+    }
+
+    boolean writable() {
+        return !over && response.headWritten() && !response.writeQueueFull();
+    }
+
+    void event(EventId id, Told event) {
+        lastFilteredOut = wish.fits(event) ? Optional.empty() : Optional.of(id);
+        if (lastFilteredOut.isEmpty()) {
+            write("id: " + id + "\ndata: " + wish.data(event) + "\n\n");
+        }
+    }
+
+    void gap(Gap reason) {
+        write("data: " + gapEvent.apply(reason).encode() + "\n\n");
+    }
+
+    private static String idLine(Optional<EventId> id) {
+        return id.map(known -> "id: " + known + "\n").orElse("");
     }
 
     /** One that comes while the client does not read is left out. */
@@ -92,17 +95,20 @@ final class EventStream {
 
     /** Says nothing, so that nobody on the way takes the connection for dead. */
     void keepAlive() {
-        beside(":\n\n");
+        // Moves a subscriber with a filter past the events that it did not ask for.
+        beside(":\n" + idLine(lastFilteredOut) + "\n");
     }
 
     private void beside(String frame) {
-        if (!over && !response.writeQueueFull()) {
+        if (writable()) {
             write(frame);
         }
     }
 
     private void write(String frame) {
-        unwatched(response.write(frame));
+        if (!over) {
+            unwatched(response.write(frame));
+        }
     }
 
     /** Ends it without waiting for a client that does not read. */
@@ -110,7 +116,7 @@ final class EventStream {
         if (over) {
             return;
         }
-        if (response.writeQueueFull()) {
+        if (!writable()) {
             drop();
         } else {
             over = true;
@@ -118,7 +124,7 @@ final class EventStream {
         }
     }
 
-    private void drop() {
+    void drop() {
         over = true;
         unwatched(connection.close());
     }
@@ -129,6 +135,6 @@ final class EventStream {
     }
 
     private static void unwatched(Future<Void> sent) {
-        sent.onFailure(gone -> LOG.debug("A reader of /api/events is gone: {}", gone.getMessage()));
+        sent.onFailure(gone -> LOG.debug("a subscriber of /api/events disconnected: {}", gone.getMessage()));
     }
 }

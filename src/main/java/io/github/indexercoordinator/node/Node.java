@@ -12,6 +12,7 @@ import io.github.indexercoordinator.door.DoorVerticle;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
+import io.github.indexercoordinator.event.EventJournal;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.EventReader;
@@ -23,6 +24,7 @@ import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.redis.LiveOutputs;
 import io.github.indexercoordinator.event.redis.RedisEvents;
+import io.github.indexercoordinator.event.redis.RedisJournal;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
 import io.github.indexercoordinator.fleet.FleetMonitor;
@@ -69,6 +71,7 @@ import io.github.indexercoordinator.trigger.redis.RedisTriggerVerticle;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.security.SecureRandom;
@@ -173,6 +176,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         all.add(new LogPublisher(json));
         all.add((event, announced) -> vertx.eventBus().publish("indexer.events", json.write(event)));
         all.add(recent);
+        var unused = recent.follow(this::publishFleetEvent);
         all.add((event, announced) -> followUps.onEvent(event));
         all.add(metrics);
         all.add(traces);
@@ -182,6 +186,17 @@ final class Node implements Readiness, StoreHealth.Listener {
             all.add(new RedisOutputs(link::send, Servers.eventNames(configuration)).keeper(outputs::of, json));
         });
         return new FanOutPublisher(all);
+    }
+
+    private void publishFleetEvent(RecentEvents.Told event) {
+        if (!event.heartbeat()) {
+            // On a clustered event bus, every embedded node would otherwise deliver its own copy.
+            vertx.eventBus()
+                    .publish(
+                            "indexer.fleet.events",
+                            new JsonObject(event.text()),
+                            new DeliveryOptions().setLocalOnly(true));
+        }
     }
 
     private EventPublisher redisPublisher(RedisLink link) {
@@ -366,7 +381,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                         new HistoryRoutes(history, host.wallClock()),
                         new ContentionRoutes(vertx, known, this::contention, host.wallClock()),
                         new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),
-                        new EventRoutes(vertx, recent),
+                        new EventRoutes(vertx, configuration.node(), recent, journal()),
                         new RunRoutes(this::output),
                         new HealthRoutes(this)));
     }
@@ -374,6 +389,14 @@ final class Node implements Readiness, StoreHealth.Listener {
     private JsonObject settingsOf(String indexer) {
         return SettingsJson.write(live.current(), indexer, host.wallClock().instant())
                 .mergeIn(magento.backlog(indexer));
+    }
+
+    private Optional<EventJournal> journal() {
+        return servers.redis()
+                .map(any -> new RedisJournal(
+                        () -> servers.redis().orElse(any),
+                        Servers.eventNames(configuration),
+                        configuration.history().maxLength()));
     }
 
     private History history() {

@@ -126,6 +126,8 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     private Future<?> undeployAll(Deque<String> deployed) {
-        return Future.join(deployed.stream().map(vertx::undeploy).toList());
+        return Future.join(deployed.stream()
+                .map(deployment -> Deployments.undeploy(vertx, deployment))
+                .toList());
     }
 }

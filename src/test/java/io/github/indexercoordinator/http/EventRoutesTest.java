@@ -120,7 +120,7 @@ class EventRoutesTest {
         RawHttp.Answer answer = http.get("/api/events");
 
         assertEquals(503, answer.status());
-        assertTrue(answer.body().contains("100 readers"), answer.body());
+        assertTrue(answer.body().contains("100 event subscribers"), answer.body());
     }
 
     @Test

@@ -115,7 +115,7 @@ final class TestNode implements Readiness {
                         id -> new JsonObject().put("nextScheduledAt", null)),
                 new HistoryRoutes(query -> history.read(query), () -> NOW),
                 new ContentionRoutes(vertx, indexers, this::remembered, () -> NOW),
-                new EventRoutes(vertx, recent),
+                new EventRoutes(vertx, "web1", recent, Optional.empty()),
                 new RunRoutes((indexer, runId, after) -> Future.succeededFuture(outputs.after(runId, after))),
                 new HealthRoutes(this));
     }

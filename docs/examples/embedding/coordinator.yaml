@@ -1,0 +1,7 @@
+# A single node without a lock store. To join a fleet, use the fleet's configuration instead.
+redis: { topology: none }
+http: { port: 0 }
+indexers:
+  report:
+    command: [echo, writing the report]
+    directory: .

@@ -1,0 +1,31 @@
+package io.github.indexercoordinator.event;
+
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+
+/** The fleet's events in one order, with ids that are the same on every node. */
+@FunctionalInterface
+public interface EventJournal {
+    /**
+     * How many consecutive ids denote the same position. The journal uses the first, and a reader may use the others
+     * to number events that the journal lacks.
+     */
+    int IDS_PER_POSITION = 1_000;
+
+    /**
+     * Reads the next events, oldest first. Fails if the journal is unreachable.
+     *
+     * @param position an event's id or a {@link Batch#end}; empty to get only the current position
+     */
+    Future<Batch> after(Optional<EventId> position);
+
+    /**
+     * The result of a read.
+     *
+     * @param gap whether events after the requested position may have been deleted
+     * @param end the position for the next read
+     * @param more whether newer events exist already
+     */
+    record Batch(boolean gap, List<LiveEvent> events, EventId end, boolean more) {}
+}

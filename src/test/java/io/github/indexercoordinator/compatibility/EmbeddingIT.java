@@ -1,0 +1,163 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import io.github.indexercoordinator.EmbeddedNode;
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.node.Version;
+import io.github.indexercoordinator.testing.LogCapture;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Nodes inside Java applications, with the current classes and those of earlier releases. */
+final class EmbeddingIT {
+    @AutoClose
+    private final TestStores stores = new TestStores();
+
+    private final Vertx application = Vertx.vertx();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void closeApplication() {
+        answer(application.close());
+    }
+
+    @Test
+    void theFleetAddressCarriesEveryNodeAndTheLocalAddressOnlyThisNode() throws Exception {
+        List<String> local = finishedRuns("indexer.events");
+        List<String> fleet = finishedRuns("indexer.fleet.events");
+        EmbeddedNode node = answer(EmbeddedNode.start(application, configuration("app", Setup.REDIS)));
+        eventually(
+                "the node has subscribed",
+                () -> stores.redis().tell("PUBSUB", "NUMPAT").equals("1"));
+        EmbeddedNode other = answer(EmbeddedNode.start(stores.vertx(), configuration("web2", Setup.REDIS)));
+
+        trigger(application, "report", "here");
+        eventually("the local run is reported", () -> !local.isEmpty());
+        trigger(stores.vertx(), "export", "there");
+        eventually("the remote run is reported", () -> fleet.contains("web2"));
+        answer(other.close());
+        answer(node.close());
+        answer(node.close());
+
+        assertThat(fleet).containsExactly("app", "web2");
+        assertThat(local).containsExactly("app");
+        assertThat(application.deploymentIDs()).isEmpty();
+    }
+
+    @Test
+    void closingVertxStopsTheJobAndReleasesItsLock() throws Exception {
+        answer(EmbeddedNode.start(application, configuration("app", Setup.BOTH)));
+        trigger(application, "endless", "once");
+
+        try (LogCapture log = new LogCapture("ROOT")) {
+            answer(application.close());
+            assertThat(log.messages(Level.ERROR)).isEmpty();
+        }
+        assertThat(stores.redis().tell("EXISTS", "indexer_lock:endless")).isEqualTo("0");
+        assertThat(stores.redis().outcome("endless")).isEqualTo("interrupted");
+        assertThat(stores.mysql().tell("SELECT COUNT(*) FROM indexer_lock WHERE owner <> ''"))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void anInvalidConfigurationFailsTheStart() throws Exception {
+        Path file = Files.writeString(folder.resolve("invalid.yaml"), "lock: { ttl: soon }");
+        assertThatThrownBy(() -> answer(EmbeddedNode.start(application, file)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("lock.ttl");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aProgramWrittenForAnEarlierReleaseCompiles(Release release) {
+        compile(release, Release.CURRENT_JAR);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void aProgramCompiledAgainstAnEarlierReleaseRuns(Release release) throws Exception {
+        compile(release, release.jar());
+        // The application's own resources come first on the class path and must not replace the node's.
+        Files.writeString(Files.createDirectory(folder.resolve("sql")).resolve("schema.sql"), "not the node's");
+        String file = configuration("app", Setup.MYSQL).toString();
+        assertThat(Programs.run(Programs.java("-cp", folder + ":" + Release.CURRENT_JAR, "Embedder", file)))
+                .contains("lock-won");
+    }
+
+    @Tag("slow")
+    @Test
+    void theExampleProjectRunsOnTheThinArtifact() throws Exception {
+        String thin = "target/indexer-coordinator-" + Version.current() + ".jar";
+        try (ZipFile jar = new ZipFile(thin)) {
+            assertThat(jar.stream().map(ZipEntry::getName)).noneMatch(name -> name.matches("io/vertx/.*|.*logback.*"));
+        }
+        assertThat(Path.of("docs/examples/embedding/pom.xml")).content().contains(">" + Version.current() + "<");
+        Programs.run(new ProcessBuilder(
+                "./mvnw", "-B", "-q", "install:install-file", "-Dfile=" + thin, "-DpomFile=pom.xml"));
+        Programs.run(new ProcessBuilder("cp", "-R", "docs/examples/embedding/.", folder.toString()));
+
+        ProcessBuilder example =
+                new ProcessBuilder("./mvnw", "-B", "-q", "-f", folder.toString(), "compile", "exec:exec");
+        example.environment().put("XDG_STATE_HOME", folder.toString());
+        assertThat(Programs.run(example.redirectErrorStream(true)))
+                .contains("report succeeded")
+                .doesNotContain("ERROR");
+    }
+
+    private void compile(Release release, Path jar) {
+        String source = release.fixture("Embedder.java").toString();
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", jar.toString(), "-d", folder.toString(), source))
+                .isZero();
+    }
+
+    private List<String> finishedRuns(String address) {
+        List<String> nodes = new CopyOnWriteArrayList<>();
+        application.eventBus().<JsonObject>consumer(address, message -> {
+            if (message.body().getString("event").equals("released")) {
+                nodes.add(message.body().getString("node"));
+            }
+        });
+        return nodes;
+    }
+
+    private static void trigger(Vertx vertx, String job, String id) {
+        JsonObject decision = answer(vertx.eventBus()
+                        .<JsonObject>request("indexer.trigger", JsonObject.of("indexer", job, "id", id)))
+                .body();
+        assertThat(decision.getString("event")).isEqualTo("lock-won");
+    }
+
+    private Path configuration(String node, Setup setup) throws Exception {
+        return Files.writeString(folder.resolve(node + ".yaml"), stores.yaml(setup) + """
+                node: %s
+                http: { port: 0, token: not-a-secret }
+                stop: { wait: 200ms }
+                defaults: { directory: ., command: ['true'] }
+                indexers: { report: {}, export: {}, endless: { command: [sleep, '600'] } }
+                """.formatted(node));
+    }
+}
