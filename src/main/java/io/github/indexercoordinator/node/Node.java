@@ -54,6 +54,8 @@ import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.metrics.NodeRegistry;
 import io.github.indexercoordinator.metrics.RunTraces;
+import io.github.indexercoordinator.notify.NotifyVerticle;
+import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.github.indexercoordinator.run.JobPeers;
 import io.github.indexercoordinator.run.Revoker;
@@ -119,6 +121,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     private final MagentoSide magento;
     private final FollowUpVerticle followUps;
     private final FleetSide fleet;
+    private final PingVerticle pings;
     private final RunOutputs outputs;
     private final List<LiveOutputs> liveOutputs;
     private volatile boolean draining;
@@ -149,6 +152,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                 .map(link -> new LiveOutputs(link::send, Servers.eventNames(configuration)))
                 .toList();
         followUps = new FollowUpVerticle(live, servers.operations(), router(), host.wallClock());
+        pings = new PingVerticle(live);
         events = publishers();
         known = new KnownIndexers(live);
         parser = new TriggerParser(known);
@@ -180,6 +184,7 @@ final class Node implements Readiness, StoreHealth.Listener {
         all.add((event, announced) -> followUps.onEvent(event));
         all.add(metrics);
         all.add(traces);
+        all.add(pings);
         all.add(fleet.monitor());
         servers.everyRedis().forEach(link -> {
             all.add(redisPublisher(link));
@@ -304,6 +309,12 @@ final class Node implements Readiness, StoreHealth.Listener {
 
     FleetMonitor monitor() {
         return fleet.monitor();
+    }
+
+    List<Deployable> notifiers() {
+        return List.of(
+                pings,
+                new NotifyVerticle(live, fleet.monitor(), fleet.localProblems(), servers.records(), host.wallClock()));
     }
 
     List<Deployable> triggerSources() {

@@ -67,7 +67,8 @@ public final class NodeVerticle extends VerticleBase {
         made.start();
         JobRegistry jobs = new JobRegistry(vertx, configuration, made.resources(), job -> deploy(job, workers()));
         registry = jobs;
-        return jobs.start()
+        return deployAll(made.notifiers(), new DeploymentOptions(), fronts)
+                .compose(deployed -> jobs.start())
                 .compose(deployed -> deployAll(made.triggerSources(), new DeploymentOptions(), sources))
                 .compose(deployed -> deploy(http, new DeploymentOptions(), fronts))
                 .compose(deployed -> made.openDoor())

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.indexercoordinator.config.CallerLocale;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -32,6 +33,7 @@ record CommandTransport(Vertx vertx, List<String> command) {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.startsWith("COORDINATOR_"));
+        CallerLocale.restore(builder.environment());
         Process process = builder.start();
         long timer = vertx.setTimer(Channel.TIMEOUT.toMillis(), expired -> {
             result.completeExceptionally(new IOException("killed after " + Channel.TIMEOUT.toSeconds() + " s"));

@@ -101,8 +101,15 @@ record Incident(
         return new Incident(problem, phase, clearedAt, phaseAt, flaps, attempts + 1, now.plusSeconds(delay));
     }
 
+    /** A problem that clears within the batch window, such as a reconnect, is not sent. A failed run always is. */
     boolean isObsolete(Instant now) {
-        return phase == Phase.CLOSED && now.isAfter(phaseAt.plus(FLAP_MEMORY));
+        return phase == Phase.CLOSED
+                ? now.isAfter(phaseAt.plus(FLAP_MEMORY))
+                : isTentative(now) && clearedAt.isPresent();
+    }
+
+    boolean isTentative(Instant now) {
+        return phase == Phase.NEW && problem.failures() == 0 && now.isBefore(phaseAt.plus(BATCH_WINDOW));
     }
 
     JsonObject toJson() {

@@ -90,7 +90,7 @@ final class IncidentStore {
             String name = incident.problem().kind() + ":" + incident.problem().subject();
             Revision revision = new Revision(incident.phase(), incident.phaseAt(), now.truncatedTo(ChronoUnit.DAYS));
             Duration ttl = incident.phase() == Incident.Phase.CLOSED ? Incident.FLAP_MEMORY : INCIDENT_TTL;
-            if (!revision.equals(saved.get(name))) {
+            if (!incident.isTentative(now) && !revision.equals(saved.get(name))) {
                 writes = writes.compose(previous -> records.put(incidentKind, name, incident.toJson(), ttl))
                         .compose(written -> {
                             saved.put(name, revision);

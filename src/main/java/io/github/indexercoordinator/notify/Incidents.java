@@ -31,8 +31,8 @@ final class Incidents {
 
     /** Opens the problems that qualify, and clears the incidents that the report proves to be over. */
     void observe(HealthReport report, Predicate<Problem> qualifies, Instant now) {
-        byKey.values().removeIf(incident -> incident.isObsolete(now));
         byKey.replaceAll((key, incident) -> report.isResolved(key) ? incident.cleared(now) : incident.uncertain(now));
+        byKey.values().removeIf(incident -> incident.isObsolete(now));
         for (Problem problem : report.problems()) {
             if (!problem.quiet() && qualifies.test(problem)) {
                 byKey.compute(

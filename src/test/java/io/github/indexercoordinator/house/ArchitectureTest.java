@@ -34,6 +34,7 @@ final class ArchitectureTest {
             "node",
             "door",
             "http",
+            "notify",
             "doctor",
             "metrics",
             "fleet",

@@ -27,6 +27,15 @@ final class TargetNotifierTest {
     private int attempts;
 
     @Test
+    void reconnectIsNotSentButABriefFailureIs() {
+        pass(10);
+        pass(1, Problem.warning("store-down", "mysql", "MySQL is down.", "Start it."), failing("feed", 1));
+        pass(60);
+        assertThat(messages()).containsExactly("opened feed", "resolved feed");
+        assertThat(received.get(0).problems()).hasSize(1);
+    }
+
+    @Test
     void fleetSendsOneOpenedAndOneResolvedMessage() {
         pass(5, failing("feed", 1));
         assertThat(messages()).containsExactly("opened feed");
