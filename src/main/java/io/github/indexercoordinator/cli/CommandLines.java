@@ -95,7 +95,7 @@ public final class CommandLines {
         private String whereToLook(CommandFailure failure) {
             return failure.exitCode() == ExitCode.UNAVAILABLE.value()
                     ? root.read()
-                            .map(file -> " (configured in " + file + "; doctor says what to do)")
+                            .map(file -> " (configured in " + file + "; run doctor for details)")
                             .orElse("")
                     : "";
         }

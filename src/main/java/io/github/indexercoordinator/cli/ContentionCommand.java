@@ -26,13 +26,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "contention",
         description = {
-            "Shows how often each indexer was skipped, on which server and why, and what to change.",
-            "Name an indexer to see all of it, with the last skips."
+            "Shows how often each job was skipped, on which node and why, and what to change.",
+            "Name a job to see details and its latest skips."
         })
 final class ContentionCommand extends Subcommand implements Callable<Integer> {
     private static final int MOST_SKIPS = 10;
 
-    @Parameters(arity = "0..*", paramLabel = "INDEXER", description = "Which to show. Default: all.")
+    @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to show. Default: all.")
     private List<String> indexers = List.of();
 
     @Option(
@@ -47,8 +47,7 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
             names = "--at",
             paramLabel = "TIME",
             converter = MomentValue.class,
-            description =
-                    "Show what happened two minutes before and after that time instead: 03:10, or 2026-11-30T03:10:00Z.")
+            description = "List the events within two minutes of this time, such as 03:10 or 2026-11-30T03:10:00Z.")
     private @Nullable Instant at;
 
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
@@ -65,10 +64,10 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (since.compareTo(Limits.CONTENTION_TIME) > 0) {
             throw misused(
-                    "--since is at most " + Limits.CONTENTION_TIME.toDays() + "d, for nothing is kept for longer");
+                    "--since is at most " + Limits.CONTENTION_TIME.toDays() + "d, because older data is not kept");
         }
         if (since.isZero()) {
-            throw misused("--since must be longer than nothing, as 24h");
+            throw misused("--since must be greater than zero, such as 24h");
         }
         Configuration configuration = root.configuration();
         List<String> wanted = NamedIndexers.orEvery(indexers, configuration);

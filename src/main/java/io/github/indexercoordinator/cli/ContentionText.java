@@ -25,8 +25,7 @@ record ContentionText(JsonObject contention, boolean coloured) {
     /** A line for each indexer; below, the verdicts that ask for something. */
     List<String> overview() {
         TextTable table = new TextTable(coloured);
-        table.head(
-                "INDEXER", "TRIES", "WON", "WAITED", "SKIPPED", "OF WHICH LATE", "TYPICAL RUN", "LONGEST", "VERDICT");
+        table.head("JOB", "TRIES", "WON", "WAITED", "SKIPPED", "MID-RUN SKIPS", "TYPICAL RUN", "LONGEST", "VERDICT");
         indexers().forEach(indexer -> table.row(summary(indexer)));
         List<String> lines = new ArrayList<>(table.lines());
         // An outage hits many at once.
@@ -83,7 +82,7 @@ record ContentionText(JsonObject contention, boolean coloured) {
 
     private List<String> details(JsonObject indexer) {
         List<String> lines = new ArrayList<>();
-        lines.add(Terminal.text("%s: %d tries, %d won at once, %s skipped%s"
+        lines.add(Terminal.text("%s: attempts: %d, won immediately: %d, skipped: %s%s"
                 .formatted(
                         indexer.getString("indexer"),
                         indexer.getLong("tries"),
@@ -93,10 +92,11 @@ record ContentionText(JsonObject contention, boolean coloured) {
         verdicts(indexer)
                 .forEach(verdict -> lines.add(Terminal.text("  " + EventText.local(verdict.getString("text")))));
         lines.add(Terminal.text("  Runs: " + runs(indexer)));
-        into(indexer).map(text -> "  Into the holder's run: " + text).forEach(lines::add);
+        into(indexer).map(text -> "  Time into the holder's run: " + text).forEach(lines::add);
         lines.addAll(hosts(indexer));
-        lines.addAll(section("  Who waits for whom:", objects(indexer, "waits").map(ContentionText::wait)));
-        lines.addAll(section("  The last skips:", objects(indexer, "lastSkips").map(ContentionText::skip)));
+        lines.addAll(
+                section("  Skips by node and reason:", objects(indexer, "waits").map(ContentionText::wait)));
+        lines.addAll(section("  Latest skips:", objects(indexer, "lastSkips").map(ContentionText::skip)));
         return lines;
     }
 
@@ -106,17 +106,17 @@ record ContentionText(JsonObject contention, boolean coloured) {
         long begun = indexer.getLong("wonAfterWaiting", 0L);
         return waited == 0 && begun == 0
                 ? ""
-                : ", %d waited; %d %s begun for those who waited"
+                : ", queued: %d; %d %s started from the queue"
                         .formatted(waited, begun, begun == 1 ? "run was" : "runs were");
     }
 
     private static String runs(JsonObject indexer) {
         JsonObject runs = indexer.getJsonObject("runs");
         String every =
-                indexer.getValue("intervalMs") == null ? "" : "; asked for every " + length(indexer, "intervalMs");
+                indexer.getValue("intervalMs") == null ? "" : "; triggered every " + length(indexer, "intervalMs");
         return runs.getLong("count") == 0
                 ? "none has ended" + every
-                : "%d ended%s%s; the completed ones typically after %s, the longest after %s%s"
+                : "%d ended%s%s; median duration %s, longest %s%s"
                         .formatted(
                                 runs.getLong("count"),
                                 outcomes(runs),
@@ -147,13 +147,13 @@ record ContentionText(JsonObject contention, boolean coloured) {
         return into == null
                 ? Stream.of()
                 : into.getLong("count") < MANY
-                        ? Stream.of("%d skips, typically after %s, the latest after %s; %d came late"
+                        ? Stream.of("%d skipped, median %s, maximum %s; %d mid-run"
                                 .formatted(
                                         into.getLong("count"),
                                         length(into, "p50Ms"),
                                         length(into, "maxMs"),
                                         into.getLong("late")))
-                        : Stream.of("half of %d skips within %s, 9 of 10 within %s, the latest %s; %d came late"
+                        : Stream.of("%d skipped, median %s, 90th percentile %s, maximum %s; %d mid-run"
                                 .formatted(
                                         into.getLong("count"),
                                         length(into, "p50Ms"),
@@ -205,7 +205,7 @@ record ContentionText(JsonObject contention, boolean coloured) {
                 ? List.of()
                 : List.of(
                         "",
-                        Terminal.text("Not the whole time is covered: "
+                        Terminal.text("The data is incomplete: "
                                 + why.stream().map(String::valueOf).collect(Collectors.joining("; ")) + "."));
     }
 

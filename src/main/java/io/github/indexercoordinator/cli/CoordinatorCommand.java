@@ -18,8 +18,7 @@ import picocli.CommandLine.Spec;
 /** The root of the command line, and the options that every command has. */
 @Command(
         name = "indexer-coordinator",
-        description =
-                "Runs each job on one server at a time, however many servers ask for it: Magento's indexers, or any command.",
+        description = "Runs cron jobs and Magento indexers once per fleet, however many servers trigger them.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = VersionSource.class,
@@ -29,13 +28,13 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:done",
             "1:the run failed (exec: the command's own code)",
-            "64:usage: an unknown command, option or indexer",
-            "69:no lock store or no node answered",
+            "64:invalid usage, unknown job or rejected trigger",
+            "69:no lock store or no node is available",
             "70:internal error",
-            "75:skipped, somebody else holds the lock",
+            "75:skipped: the lock is held or the job is paused",
             "76:the lease was lost during the run",
-            "78:the configuration cannot be used",
-            "124:the time of --wait elapsed"
+            "78:invalid configuration",
+            "124:--wait timed out"
         })
 final class CoordinatorCommand {
     private final ConfigurationSource source;
@@ -45,14 +44,14 @@ final class CoordinatorCommand {
             names = {"-c", "--config"},
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description =
-                    "The configuration. Default: $$COORDINATOR_CONFIG, the one beside an installed jar, /etc/indexer-coordinator/coordinator.yaml.")
+            description = "The configuration file. Default: $$COORDINATOR_CONFIG, conf/coordinator.yaml next to the"
+                    + " installed jar, or /etc/indexer-coordinator/coordinator.yaml.")
     private @Nullable Path file;
 
     @Option(
             names = {"-v", "--verbose"},
             scope = ScopeType.INHERIT,
-            description = "Say more on standard error: connections, and the causes of internal errors.")
+            description = "Log connections and stack traces to standard error.")
     private boolean verbose;
 
     @Spec

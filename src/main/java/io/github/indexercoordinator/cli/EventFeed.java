@@ -47,14 +47,14 @@ final class EventFeed implements RedisSubscription.Listener {
     @Override
     public void confirmed() {
         if (!begun.tryComplete()) {
-            notes.accept("listening again; what happened meanwhile stands in the history");
+            notes.accept("reconnected; the history has the events that were missed");
         }
     }
 
     @Override
     public void lost(LinkFailure cause) {
         if (!begun.tryFail(cause)) {
-            notes.accept("not hearing events: " + cause.getMessage());
+            notes.accept("not receiving events: " + cause.getMessage());
         }
     }
 
@@ -73,6 +73,6 @@ final class EventFeed implements RedisSubscription.Listener {
 
     @Override
     public void oversized(String channel, int bytes) {
-        notes.accept("an event of " + bytes + " bytes on " + channel + " is passed over");
+        notes.accept("an event of " + bytes + " bytes on " + channel + " is too large and was ignored");
     }
 }

@@ -15,26 +15,26 @@ final class HolderText {
         }
         return holder.name() + " is held by " + who(holder) + "; "
                 + holder.left()
-                        .map(left -> "its lease ends in " + EventText.seconds(left) + " unless it is renewed")
-                        .orElse("the lock has no end: whoever set it must delete it");
+                        .map(left -> "its lease expires in " + EventText.seconds(left) + " unless it is renewed")
+                        .orElse("the lock has no expiry, so its owner must delete it");
     }
 
     /** {@code ; its run 0123456789abcdef began 18 s ago}; nothing when it has no run. */
     static String run(Holder holder) {
         return holder.intoRun()
-                .map(into -> "; its run " + OwnerToken.runId(holder.owner()) + " began " + TimeText.of(into) + " ago")
+                .map(into -> "; its run " + OwnerToken.runId(holder.owner()) + " started " + TimeText.of(into) + " ago")
                 .orElse("");
     }
 
     /** {@code in 42 s}: when the lease ends. */
     static String in(Holder holder) {
-        return holder.left().map(left -> "in " + EventText.seconds(left)).orElse("never by itself");
+        return holder.left().map(left -> "in " + EventText.seconds(left)).orElse("only after release --force --now");
     }
 
     /** The holder's node, that somebody has revoked it, or the token of a program that is none of ours. */
     static String who(Holder holder) {
         return holder.revoked()
-                ? "nobody (revoked)"
+                ? "a revoked run"
                 : holder.node().orElseGet(() -> "'" + holder.owner() + "', a lock of another program");
     }
 }

@@ -27,8 +27,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "logs",
         description = {
-            "Prints the output of an indexer's newest run, on whichever server it runs: its last 64 KiB.",
-            "That of a failed run is kept for 7 days (its last 16 KiB), that of another until its node restarts."
+            "Prints the last 64 KiB of output of a job's newest run. Without Redis, use it on the node"
+                    + " that ran the job.",
+            "Output is kept until the node restarts. Redis keeps the last 16 KiB of a failed run for 7 days."
         })
 final class LogsCommand extends Subcommand implements Callable<Integer> {
     private static final Duration KEPT = Duration.ofDays(7);
@@ -42,15 +43,15 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     /** The finished run that --follow passes over; null before the first poll. */
     private @Nullable String passedOver;
 
-    @Parameters(paramLabel = "INDEXER", description = "Whose output to print.")
+    @Parameters(paramLabel = "JOB", description = "The job.")
     private String named = "";
 
-    @Option(names = "--run", paramLabel = "ID", description = "Another run than the newest; runs lists them.")
+    @Option(names = "--run", paramLabel = "ID", description = "Show this run instead. The runs command lists the ids.")
     private @Nullable String run;
 
     @Option(
             names = "--follow",
-            description = "Print what comes until the run ends. If none goes on, wait for the next.")
+            description = "Keep printing until the run ends. If the job is idle, wait for its next run.")
     private boolean follow;
 
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)

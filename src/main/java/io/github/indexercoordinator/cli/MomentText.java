@@ -17,8 +17,8 @@ final class MomentText {
     /** @param events the oldest first */
     static List<String> lines(Instant moment, List<JsonObject> events) {
         if (events.isEmpty()) {
-            return List.of("Nothing is known of the " + AROUND.toMinutes() + " min before and after " + moment
-                    + ": nobody asked, or it is kept no longer.");
+            return List.of("No events in the " + AROUND.toMinutes() + " min before and after " + moment
+                    + ": nothing was triggered, or the history no longer covers that time.");
         }
         Map<String, String> nodes = new LinkedHashMap<>();
         events.forEach(

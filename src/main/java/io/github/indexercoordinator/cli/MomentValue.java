@@ -19,7 +19,7 @@ final class MomentValue implements ITypeConverter<Instant> {
         try {
             return text.contains("T") ? Instant.parse(text) : last(LocalTime.parse(text), now);
         } catch (DateTimeParseException e) {
-            throw new TypeConversionException("'" + text + "' is no moment such as 03:10 or 2026-11-30T03:10:00Z");
+            throw new TypeConversionException("'" + text + "' is not a time such as 03:10 or 2026-11-30T03:10:00Z");
         }
     }
 

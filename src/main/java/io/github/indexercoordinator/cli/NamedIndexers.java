@@ -29,7 +29,7 @@ final class NamedIndexers {
     static List<String> orAll(List<String> named, boolean all, Configuration configuration, CommandLine command)
             throws CommandFailure {
         if (named.isEmpty() != all) {
-            throw new ParameterException(command, "name indexers, or say --all");
+            throw new ParameterException(command, "specify either job names or --all");
         }
         return all ? List.copyOf(configuration.indexers().keySet()) : check(named, configuration);
     }
@@ -46,17 +46,17 @@ final class NamedIndexers {
     /** What may have been meant. Whoever writes {@code --wait 5m price} means {@code --wait=5m}. */
     static String hint(String name, KnownIndexers known) {
         if (DURATION.matcher(name).matches()) {
-            return "; a duration stands behind =, as in --wait=" + name;
+            return "; use --wait=" + name + " (the = is required)";
         }
         return known.unknown(name).contains(NEAREST) ? "" : all(known.ids());
     }
 
     private static String all(List<String> ids) {
         if (ids.isEmpty()) {
-            return "; none is configured";
+            return "; no jobs are configured";
         }
         String more = ids.size() > MOST_NAMED ? " and " + (ids.size() - MOST_NAMED) + " more" : "";
-        return ids.stream().limit(MOST_NAMED).collect(Collectors.joining(", ", "; there are ", more));
+        return ids.stream().limit(MOST_NAMED).collect(Collectors.joining(", ", "; configured jobs: ", more));
     }
 
     /**
@@ -68,7 +68,8 @@ final class NamedIndexers {
         KnownIndexers known = new KnownIndexers(configuration.indexers().keySet());
         for (String name : named) {
             if (!known.contains(name)) {
-                throw new CommandFailure(ExitCode.USAGE, known.unknown(name) + hint(name, known));
+                throw new CommandFailure(
+                        ExitCode.USAGE, known.unknown(name).replaceFirst("indexer", "job") + hint(name, known));
             }
         }
         return named.stream().distinct().toList();

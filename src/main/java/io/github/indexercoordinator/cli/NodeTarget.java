@@ -58,8 +58,7 @@ record NodeTarget(URI url, Secret token) {
         } catch (URISyntaxException e) {
             // Told below, as any other text that is no URL.
         }
-        throw new CommandFailure(
-                ExitCode.USAGE, "a node is named by a URL such as http://web1:8085, not '" + text + "'");
+        throw new CommandFailure(ExitCode.USAGE, "the node must be a URL such as http://web1:8085, not '" + text + "'");
     }
 
     /** The token that a node of this host and user has made; another host has another. */

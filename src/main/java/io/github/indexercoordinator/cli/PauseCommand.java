@@ -20,24 +20,25 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pause",
         description = {
-            "Pauses indexers on all servers: no run starts for an hour, or for as long as --for says.",
-            "A run that is under way goes on. Triggers are skipped. exec still works. A run that was interrupted is repeated after the pause."
+            "Pauses jobs on all nodes, for one hour by default.",
+            "Running jobs continue, new triggers are skipped, and exec still works. Pending runs start"
+                    + " after the pause."
         })
 final class PauseCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(arity = "0..*", paramLabel = "INDEXER", description = "Which to pause.")
+    @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to pause.")
     private List<String> indexers = List.of();
 
-    @Option(names = "--all", description = "Pause all.")
+    @Option(names = "--all", description = "Pause all jobs.")
     private boolean all;
 
     @Option(
             names = "--for",
             paramLabel = "DURATION",
             converter = DurationValue.class,
-            description = "For how long, 7d at most. Default: 1h.")
+            description = "The length of the pause, at most 7d. Default: 1h.")
     private Duration length = Pause.USUAL;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why; status shows it.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, shown by status.")
     private String reason = "";
 
     PauseCommand(CoordinatorCommand root) {
@@ -70,7 +71,8 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
                         .map(done -> done.list()));
         Map<String, String> silent = new LinkedHashMap<>();
         changed.forEach(each -> silent.putAll(each.silent()));
-        silent.forEach((store, why) -> command.note(store + " does not respond (" + why + "); nodes tell it later"));
+        silent.forEach((store, why) ->
+                command.note(store + " is unavailable (" + why + "); the nodes will copy the change to it later"));
         return changed;
     }
 
@@ -86,7 +88,7 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         String running = paused.status()
                 .holder()
                 .filter(held -> !held.revoked())
-                .map(held -> "; what " + HolderText.who(held) + " runs goes on")
+                .map(held -> "; the current run on " + HolderText.who(held) + " continues")
                 .orElse("");
         say(paused.status().name() + ": paused for " + TimeText.of(length) + running);
     }

@@ -21,30 +21,27 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "release",
         description = {
-            "Takes a lock away from its holder. The holder notices at its next heartbeat and ends its run, which nobody repeats."
-                    + " The lock is free when its time is over.",
-            "Without --force it only shows who holds the lock. Exit code 75: somebody else got the lock meanwhile, and nothing was done."
+            "Revokes a lock. The holder stops its run at its next heartbeat, and the run is not"
+                    + " repeated. The lock becomes free when its lease expires.",
+            "Without --force, only shows the holder. Exits 75 without a change if the lock has a new"
+                    + " holder by then."
         })
 final class ReleaseCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "INDEXER",
-            description = "Whose lock. Also one that a program has, app_lock:NAME.")
+    @Parameters(arity = "0..1", paramLabel = "JOB", description = "A job, or an application lock as app_lock:NAME.")
     private String indexer = "";
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
-            description =
-                    "Instead of an indexer: the lock of a group, as exec may hold it; of a run, all that it holds.")
+            description = "Revoke this group's lock. If a run holds it, all of that run's locks are revoked.")
     private String group = "";
 
-    @Option(names = "--force", description = "Do it. Without this nothing is changed.")
+    @Option(names = "--force", description = "Required to revoke the lock.")
     private boolean force;
 
     @Option(
             names = "--now",
-            description = "Free the lock at once. What the holder still does, if it lives, overlaps with the next run.")
+            description = "Free the lock immediately. If the holder is still running, two runs may overlap.")
     private boolean now;
 
     ReleaseCommand(CoordinatorCommand root) {
@@ -54,15 +51,15 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (indexer.isEmpty() == group.isEmpty()) {
-            throw misused("name one indexer, or a --group=GROUP");
+            throw misused("specify either one job or --group=GROUP");
         }
         Configuration configuration = root.configuration();
         String name = name(configuration);
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             LockStatus status = session.ask(servers -> servers.operations().status(name));
             status.silent()
-                    .forEach((store, why) -> note(store + " does not respond (" + why
-                            + "); a lock that is held in it alone stays: release again once it does"));
+                    .forEach((store, why) -> note(store + " is unavailable (" + why
+                            + "); a lock held only there remains, so repeat this command when it is back"));
             List<Holder> holders = holders(status);
             if (holders.isEmpty()) {
                 say(name + " is free; nothing to release");
@@ -95,15 +92,14 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
     private void release(StoreSession session, Configuration configuration, Holder holder) throws Exception {
         String held = HolderText.line(holder) + HolderText.run(holder);
         if (!force) {
-            throw misused(held + "; to take the lock away and end what it protects, add --force");
+            throw misused(held + "; to revoke the lock and stop the run, add --force");
         }
         say(held);
         if (holder.revoked() && !now) {
             return;
         }
         if (now) {
-            say("--now frees it at once: what its holder still does, if it lives, overlaps with the next run"
-                    + " until the holder notices");
+            say("--now frees the lock immediately: if the holder is still running, two runs may overlap");
         }
         Revoker.Answer answer = session.ask(servers -> new Revoker(
                         configuration,
@@ -121,20 +117,20 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
         boolean same =
                 now.holder().filter(held -> held.owner().equals(before.owner())).isPresent();
         return (same
-                        ? "nothing was done, for this lock ends only with its holder: "
-                        : "nothing was done, for the lock changed hands meanwhile: ")
+                        ? "nothing was changed, because only the holder can release this lock: "
+                        : "nothing was changed, because the lock has changed hands: ")
                 + now.holder().map(HolderText::line).orElse(before.name() + " is free");
     }
 
     private static String done(Holder holder, boolean free) {
         if (!free) {
             return "revoked: " + HolderText.who(holder)
-                    + " ends its work at its next heartbeat, and nobody repeats it; " + holder.name() + " is free "
+                    + " stops the run at its next heartbeat, without a retry; " + holder.name() + " is free "
                     + HolderText.in(holder);
         }
         return "deleted: " + holder.name() + " is free"
                 + (holder.foreign() && holder.node().isEmpty()
-                        ? "; if that program still works, the next run overlaps with it"
+                        ? "; if that program is still running, the next run overlaps with it"
                         : "");
     }
 }

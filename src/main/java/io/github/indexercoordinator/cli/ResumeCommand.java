@@ -9,14 +9,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code resume}: ends a pause before its time. */
-@Command(
-        name = "resume",
-        description = "Ends the pause of indexers. A run that was interrupted is repeated within half a minute.")
+@Command(name = "resume", description = "Resumes paused jobs. Pending runs start within half of lock.ttl.")
 final class ResumeCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(arity = "0..*", paramLabel = "INDEXER", description = "Which to resume.")
+    @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to resume.")
     private List<String> indexers = List.of();
 
-    @Option(names = "--all", description = "Resume all.")
+    @Option(names = "--all", description = "Resume all jobs.")
     private boolean all;
 
     ResumeCommand(CoordinatorCommand root) {

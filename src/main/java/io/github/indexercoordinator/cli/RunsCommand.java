@@ -24,14 +24,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code runs}: when, where, how long, and how it ended. */
-@Command(
-        name = "runs",
-        description = "Lists past runs, the newest first: when, on which server, for how long, and how they ended.")
+@Command(name = "runs", description = "Lists runs, newest first, with their node, duration and result.")
 final class RunsCommand extends Subcommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
-            paramLabel = "INDEXER",
-            description = "Whose runs to list. Default: all. Also a lock that programs have chosen, app_lock:NAME.")
+            paramLabel = "JOB",
+            description = "A job, or an application lock as app_lock:NAME. Default: all jobs.")
     private List<String> named = List.of();
 
     @Option(
@@ -45,7 +43,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
 
-    @Option(names = "--json", description = "Print JSON for programs, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one run per line.")
     private boolean json;
 
     RunsCommand(CoordinatorCommand root) {

@@ -26,8 +26,8 @@ final class StoreSession implements AutoCloseable {
         if (!Servers.shared(configuration)) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,
-                    "redis.topology is none and there is no mysql, so the locks are in the node's own memory;"
-                            + " ask the node over HTTP");
+                    "neither Redis nor MySQL is configured, so the locks are in the node's own memory; use the"
+                            + " node's HTTP API");
         }
         return new StoreSession(configuration, clock);
     }

@@ -25,12 +25,13 @@ import picocli.CommandLine.Parameters;
         name = "trigger",
         description = {
             "Asks the fleet to run jobs. One node runs each job.",
-            "Exits 0 once a node has started, queued or deliberately skipped the run. With --wait, the exit code reports the run's outcome. With several jobs, the first non-zero code counts."
+            "Exits 0 once a node has started, queued or deliberately skipped the run. With --wait, the"
+                    + " exit code reports the run's outcome. With several jobs, the first non-zero code counts."
         })
 final class TriggerCommand extends Subcommand implements Callable<Integer> {
     private static final int RANDOM_BYTES = 10;
 
-    @Parameters(arity = "1..*", paramLabel = "INDEXER", description = "Which to run.")
+    @Parameters(arity = "1..*", paramLabel = "JOB", description = "The jobs to run.")
     private List<String> indexers = List.of();
 
     @Mixin
@@ -39,7 +40,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
     @Option(
             names = "--id",
             paramLabel = "ID",
-            description = "A name for the request: however often it comes, it leads to one run.")
+            description = "The trigger's id. Triggers with the same id cause one run.")
     private @Nullable String id;
 
     @Option(
@@ -49,19 +50,19 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
             paramLabel = "DURATION",
             preprocessor = AttachedValue.class,
             converter = DurationValue.class,
-            description =
-                    "All calls within this time (1m, 10m, 1h) are one request: for the same cron line on many servers.")
+            description = "Treat all calls in the same minute, or the same DURATION, as one trigger. Use plain --slot"
+                    + " when several servers share a crontab line.")
     private @Nullable Duration slot;
 
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
 
-    @Option(names = "--json", description = "Print the events as JSON, one a line.")
+    @Option(names = "--json", description = "Print the events as JSON, one per line.")
     private boolean json;
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "Say nothing unless it goes wrong: cron mails whatever is printed.")
+            description = "Print only errors and warnings, because cron emails all output.")
     private boolean quiet;
 
     TriggerCommand(CoordinatorCommand root) {
@@ -123,7 +124,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
 
     private TriggerRequest request() {
         if (id != null && slot != null) {
-            throw misused("--id and --slot both name the request; give one of them");
+            throw misused("--id and --slot cannot be used together");
         }
         try {
             return new TriggerRequest(indexers, triggerId(), wait.patience());

@@ -14,8 +14,8 @@ final class WaitOption {
             paramLabel = "DURATION",
             preprocessor = AttachedValue.class,
             converter = DurationValue.class,
-            description =
-                    "Wait for ever, or as long as this: trigger for the runs, exec for the locks. 124 when the time is over.")
+            description = "Wait for the run to finish (trigger) or for the locks (exec). With DURATION, exit 124"
+                    + " after that time.")
     private @Nullable Duration patience;
 
     /** How long to wait; empty: not at all. */

@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code watch}: the events as they come. */
-@Command(name = "watch", description = "Prints what happens on all nodes, as it happens, until you press Ctrl-C.")
+@Command(name = "watch", description = "Prints the fleet's events as they happen, until you press Ctrl-C.")
 final class WatchCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(arity = "0..*", paramLabel = "INDEXER", description = "Which to watch. Default: all.")
+    @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to watch. Default: all.")
     private List<String> indexers = List.of();
 
     @Option(names = "--json", description = "Print the events as JSON.")

@@ -49,7 +49,7 @@ public record ContentionReading(Collection<String> indexers, RedisHistory histor
                 .read(new History.Query(Optional.empty(), since, Limits.EVENTS, true))
                 .map(page -> {
                     page.events().forEach(stories);
-                    String partial = "%s: these are the last %,d events that this node has sent or heard"
+                    String partial = "%s: only this node's recent events (%,d) are available"
                             .formatted(why, page.events().size());
                     return new Contention(since, until, List.of(partial), stories.told(until, List.of()));
                 });
@@ -58,13 +58,13 @@ public record ContentionReading(Collection<String> indexers, RedisHistory histor
     private List<String> partial(Coverage told, Collection<Story> stories) {
         List<String> partial = new ArrayList<>();
         if (!told.whole() || told.runs() >= mostRuns) {
-            partial.add("only the newest %,d events of runs are in the history".formatted(told.runs()));
+            partial.add("the history has only the newest %,d run events".formatted(told.runs()));
         }
         long known =
                 stories.stream().mapToLong(story -> Totals.of(story).skipped()).sum();
         long single = stories.stream().mapToLong(story -> story.skips().size()).sum();
         if (single < known) {
-            partial.add("of %,d skips only the newest %,d are in the history one by one".formatted(known, single));
+            partial.add("of %,d skips, the history has details for only the newest %,d".formatted(known, single));
         }
         return partial;
     }

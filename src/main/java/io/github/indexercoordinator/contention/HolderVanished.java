@@ -31,10 +31,9 @@ final class HolderVanished {
     private static Verdict vanished(Map.Entry<String, List<Begin>> gone) {
         List<Begin> repeated = gone.getValue();
         Begin last = repeated.get(repeated.size() - 1);
-        String text =
-                ("%s was gone in mid-run, %s; %s began the run again at %s. Find out what ended it there: memory (OOM), a"
-                                + " restart, the network.")
-                        .formatted(gone.getKey(), times(repeated.size()), last.node(), time(last.at()));
+        String text = ("%s disappeared during a run %s; %s took over at %s. Check for out-of-memory kills,"
+                        + " restarts and network faults.")
+                .formatted(gone.getKey(), times(repeated.size()), last.node(), time(last.at()));
         return Verdict.look(Kind.HOLDER_VANISHED, last.previousNode(), text);
     }
 
@@ -46,10 +45,9 @@ final class HolderVanished {
             return Optional.empty();
         }
         Skip last = given.get(given.size() - 1);
-        String text =
-                ("Each node that ran it died, and at %s the run was given up: nobody begins it again before the next trigger."
-                                + " Find out what it does to its nodes.")
-                        .formatted(time(last.at()));
+        String text = ("An interrupted run was given up at %s and will not be repeated. Find out why it was"
+                        + " interrupted, then trigger the job again.")
+                .formatted(time(last.at()));
         return Optional.of(Verdict.look(Kind.HOLDER_VANISHED, last.holder(), text));
     }
 

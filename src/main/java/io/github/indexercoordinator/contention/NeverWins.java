@@ -46,7 +46,7 @@ final class NeverWins {
     private static Verdict verdict(String node, List<Firing> races, Evidence evidence) {
         long lost = races.stream().filter(race -> race.racers().contains(node)).count();
         String text = "%s has raced %d times and never won.%s".formatted(node, lost, behind(node, evidence))
-                + " Harmless as long as others win; it matters if %s is to share the work.".formatted(node);
+                + " This matters only if %s should share the work.".formatted(node);
         return Verdict.look(Kind.NEVER_WINS, Optional.of(node), text);
     }
 
@@ -60,8 +60,8 @@ final class NeverWins {
 
     private static String behind(Duration delay) {
         String why = delay.compareTo(SLOW_START) < 0
-                ? "its way to Redis is longer, or the machine slower, than the others'"
-                : "look at its clock and at the minute of its cron";
-        return " It comes typically %s after the winner: %s.".formatted(TimeText.fine(delay), why);
+                ? "it is slower than the other nodes or has more latency to Redis"
+                : "check its clock and its crontab";
+        return " It typically arrives %s after the winner: %s.".formatted(TimeText.fine(delay), why);
     }
 }

@@ -47,7 +47,7 @@ final class OutlastsSchedule {
                 .filter(evidence::late)
                 .flatMap(skip -> skip.intoRun().stream())
                 .toList());
-        String seen = "%d of %d times it was asked for while a run was still at work, typically %s into it"
+        String seen = "%d of %d triggers arrived during a run, typically %s into it"
                 .formatted(outlasted.size(), evidence.firings().size(), TimeText.of(late.median()));
         boolean rare = outlasted.size() * RARE < evidence.firings().size();
         return rare ? rarely(seen) : often(seen, runs, interval, late);
@@ -55,23 +55,22 @@ final class OutlastsSchedule {
 
     private static Verdict rarely(String seen) {
         return Verdict.normal(
-                Kind.OUTLASTS_SCHEDULE,
-                seen + ". That is rare, and the next one comes; whenBusy: queue, if none may be missed.");
+                Kind.OUTLASTS_SCHEDULE, seen + ". This is rare. Set whenBusy: queue if no trigger may be skipped.");
     }
 
     private static Verdict often(String seen, Quantiles runs, Duration interval, Quantiles late) {
         Duration longEnough = longer(runs.at(MOST_RUNS), late.at(MOST_RUNS));
         Duration fits = longer(usualAbove(longEnough), usualAbove(interval.plus(Firing.MOMENT)));
-        String text = "%s: the run outlasts the schedule. It is asked for every %s. %s Every %s would fit."
+        String text = "%s: the run outlasts the schedule. It is triggered every %s. %s Every %s would fit."
                 .formatted(seen, TimeText.of(interval), lengths(runs), TimeText.of(fits));
         return Verdict.change(Kind.OUTLASTS_SCHEDULE, Optional.of(fits), text);
     }
 
     private static String lengths(Quantiles runs) {
         return runs.many()
-                ? "19 of 20 runs end within %s, the longest took %s."
+                ? "95%% of runs finish within %s, and the longest took %s."
                         .formatted(TimeText.atMost(runs.at(MOST_RUNS)), TimeText.of(runs.longest()))
-                : "Of %d completed runs the usual took %s, the longest %s."
+                : "Of %d completed runs, the median took %s and the longest %s."
                         .formatted(runs.ascending().size(), TimeText.of(runs.median()), TimeText.of(runs.longest()));
     }
 

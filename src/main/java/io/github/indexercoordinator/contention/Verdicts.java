@@ -53,14 +53,13 @@ public final class Verdicts {
 
     private static Verdict nothing(Totals totals) {
         if (totals.tries() == 0) {
-            return Verdict.normal(Kind.QUIET, "Nobody has asked for it.");
+            return Verdict.normal(Kind.QUIET, "No triggers were recorded in this period.");
         }
         return totals.skipped() == 0
                 ? Verdict.normal(Kind.QUIET, "Nothing was skipped; there is nothing to change.")
                 : Verdict.normal(
                         Kind.UNREMARKABLE,
-                        "%d of %d tries were skipped, for no reason that asks for a change."
-                                .formatted(totals.skipped(), totals.tries()));
+                        "Skipped attempts: %d of %d. No change is needed.".formatted(totals.skipped(), totals.tries()));
     }
 
     /** The last runs have failed, whatever became of the triggers. */
@@ -80,8 +79,8 @@ public final class Verdicts {
                 ? "Its last run failed."
                 : "Its last %d runs failed, the first at %s."
                         .formatted(failed.size(), failed.get(0).at().truncatedTo(ChronoUnit.SECONDS));
-        String why = " Its output says why: \"logs %s\", on any server."
-                .formatted(evidence.story().indexer());
+        String why =
+                " Run \"logs %s\" to see the output.".formatted(evidence.story().indexer());
         return List.of(Verdict.look(Kind.FAILING, Optional.empty(), text + why));
     }
 
@@ -93,7 +92,9 @@ public final class Verdicts {
         return paused == 0
                 ? List.of()
                 : List.of(Verdict.normal(
-                        Kind.PAUSED, "%d skips were under a pause; status shows whether it lasts.".formatted(paused)));
+                        Kind.PAUSED,
+                        "Skips during a pause: %d. Run status to see whether the job is still paused."
+                                .formatted(paused)));
     }
 
     /** The lock was another program's: a wrapper script's. */
@@ -103,8 +104,8 @@ public final class Verdicts {
         if (foreign == 0) {
             return List.of();
         }
-        String text = ("%d times the lock was held by another program; how far its work was is not known. Move that"
-                        + " program's work to triggers or exec, or delete its key if it is gone (release).")
+        String text = ("Skips because an external program held the lock: %d. Move that program's work to trigger"
+                        + " or exec. If it is no longer running, remove its lock with release.")
                 .formatted(foreign);
         return List.of(Verdict.look(Kind.FOREIGN_HOLDER, Optional.empty(), text));
     }
@@ -115,10 +116,9 @@ public final class Verdicts {
         if (skips == 0) {
             return List.of();
         }
-        String text =
-                ("%s, for somebody had revoked the lock (the history names who): nothing starts before the lease that was taken"
-                                + " away would have ended. It then frees itself; there is nothing to do.")
-                        .formatted(skips == 1 ? "1 skip" : skips + " skips");
+        String text = ("%s because the lock was revoked. Nothing starts until the revoked lease expires. No action"
+                        + " is needed.")
+                .formatted(skips == 1 ? "1 skip" : skips + " skips");
         return List.of(Verdict.normal(Kind.REVOKED, text));
     }
 
@@ -129,10 +129,9 @@ public final class Verdicts {
         if (early * 2 <= covered) {
             return List.of();
         }
-        String text =
-                ("%d of %d skips came at the moment in which another node began the run: several nodes ask at once, and one of"
-                                + " them runs. This is normal; there is nothing to change.")
-                        .formatted(early, covered);
+        String text = ("Skips because another node had just started the run: %d of %d. This is normal when several"
+                        + " nodes receive the same trigger.")
+                .formatted(early, covered);
         return List.of(Verdict.normal(Kind.SAME_MOMENT, text));
     }
 
@@ -151,7 +150,7 @@ public final class Verdicts {
         return List.of(Verdict.look(
                 Kind.NO_STORE,
                 Optional.of(nodes.get(0)).filter(node -> nodes.size() == 1),
-                "Did not run %s: no lock store responded to %s. Look at Redis and MySQL, and at the way there."
+                "Did not run %s: no lock store was available to %s. Check the lock stores and the network connection."
                         .formatted(
                                 first.equals(last) ? "at " + first : "between " + first + " and " + last,
                                 String.join(", ", nodes))));
@@ -163,10 +162,9 @@ public final class Verdicts {
         if (refused == 0 || refused * RARE < evidence.firings().size()) {
             return List.of();
         }
-        String text =
-                ("%d of %d times it was asked for sooner after the last start than minInterval allows. Ask less often,"
-                                + " make minInterval shorter, or give each trigger an id (trigger --slot).")
-                        .formatted(refused, evidence.firings().size());
+        String text = ("Triggers within minInterval of the previous start: %d of %d. Trigger less often, shorten"
+                        + " minInterval, or give each trigger an id (trigger --slot).")
+                .formatted(refused, evidence.firings().size());
         return List.of(Verdict.change(Kind.TOO_OFTEN, Optional.empty(), text));
     }
 

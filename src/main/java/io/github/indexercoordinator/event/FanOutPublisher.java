@@ -23,7 +23,7 @@ public final class FanOutPublisher implements EventPublisher {
         try {
             publisher.publish(event, announced);
         } catch (RuntimeException e) {
-            LOG.warn("{} could not tell {}", publisher.getClass().getSimpleName(), event.event(), e);
+            LOG.warn("{} could not publish {}", publisher.getClass().getSimpleName(), event.event(), e);
         }
     }
 }

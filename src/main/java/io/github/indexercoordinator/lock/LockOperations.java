@@ -156,7 +156,7 @@ public record LockOperations(LockStores stores) {
                         return Future.succeededFuture(view);
                     }
                     return tries == 0
-                            ? Future.failedFuture(store.name() + " is changed by others all the time; try again")
+                            ? Future.failedFuture(store.name() + " has too many concurrent changes; try again")
                             : write(store, indexer, Copy.of(view.ledger()), next, tries - 1);
                 });
     }

@@ -34,14 +34,14 @@ public record Pause(int number, long until, String by, String reason, long since
         /** @throws IllegalArgumentException if it is no longer than nothing, longer than {@link #LONGEST}, or the reason is too long */
         public Order {
             if (length.toMillis() <= 0) {
-                throw new IllegalArgumentException("a pause lasts longer than 0 s; to end one: resume");
+                throw new IllegalArgumentException("a pause must be longer than 0 s; use resume to end one");
             }
             if (length.compareTo(LONGEST) > 0) {
                 throw new IllegalArgumentException(
-                        "a pause lasts at most " + LONGEST.toDays() + "d; pause again when that is over");
+                        "a pause lasts at most " + LONGEST.toDays() + "d; pause again to extend it");
             }
             if (reason.length() > LONGEST_REASON) {
-                throw new IllegalArgumentException("a reason has at most " + LONGEST_REASON + " characters");
+                throw new IllegalArgumentException("the reason must have at most " + LONGEST_REASON + " characters");
             }
         }
     }

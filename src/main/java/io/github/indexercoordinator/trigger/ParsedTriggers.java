@@ -13,7 +13,7 @@ public record ParsedTriggers(List<Trigger> triggers, List<TriggerRejection> reje
 
     /** What a message comes to that was too large to be read. */
     public static ParsedTriggers tooLarge(int size) {
-        String error = "a message of size %d; at most %d".formatted(size, Limits.MESSAGE_BYTES);
+        String error = "the message has %d bytes; the limit is %d".formatted(size, Limits.MESSAGE_BYTES);
         return rejected(TriggerRejection.of(Cause.TOO_LARGE, error));
     }
 

@@ -80,7 +80,7 @@ public final class ScheduleVerticle extends VerticleBase {
             LOG.atWarn()
                     .addKeyValue("indexer", indexer)
                     .addKeyValue("slot", SLOT.id(missed.first()))
-                    .log("this node slept through its schedule, and does not make up for it");
+                    .log("this node missed a scheduled time because it was suspended or its clock jumped");
         }
     }
 

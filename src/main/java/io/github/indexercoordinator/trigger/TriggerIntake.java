@@ -55,7 +55,7 @@ public record TriggerIntake(TriggerRouter router, TriggerRejections rejections, 
                     trigger.id(),
                     () -> String.valueOf(failure.getMessage())));
         }
-        LOG.warn("A trigger from {} led to nothing known: {}", trigger.source(), failure.getMessage());
+        LOG.warn("no decision for a trigger from {}: {}", trigger.source(), failure.getMessage());
         return Optional.empty();
     }
 

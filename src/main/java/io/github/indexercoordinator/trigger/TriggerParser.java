@@ -105,7 +105,7 @@ public final class TriggerParser {
     private ParsedTriggers byName(List<String> names, Optional<String> id, String source) {
         Set<String> distinct = new LinkedHashSet<>(names);
         if (distinct.isEmpty()) {
-            return rejected(Cause.EMPTY, "no indexer is named");
+            return rejected(Cause.EMPTY, "the trigger names no job");
         }
         List<Trigger> triggers = distinct.stream()
                 .filter(known::contains)
@@ -135,7 +135,7 @@ public final class TriggerParser {
             return "\"id\" must be text, not " + PrintableText.excerpt(id.toString());
         }
         return text.length() > Limits.TRIGGER_ID_CHARACTERS
-                ? "\"id\" has %d characters; at most 128".formatted(text.length())
+                ? "\"id\" has %d characters; the limit is 128".formatted(text.length())
                 : "\"id\" must be 1 to 128 printable ASCII characters, not \"" + PrintableText.excerpt(text) + "\"";
     }
 

@@ -84,7 +84,7 @@ public final class TriggerRouter {
         if (ofThisOne == Limits.TRIGGERS_OF_ONE || waiting.size() == Limits.TRIGGERS) {
             return Future.failedFuture(new UndecidedTriggerException(
                     Why.OVERLOADED,
-                    "%d triggers wait for their decision, %d of them for \"%s\"; no more are taken until some have it"
+                    "overloaded: %d triggers are pending, %d of them for \"%s\"; try again later"
                             .formatted(waiting.size(), ofThisOne, trigger.indexer())));
         }
         Promise<JsonObject> decision = Promise.promise();
@@ -127,12 +127,12 @@ public final class TriggerRouter {
         String message =
                 switch (kind) {
                     case NO_HANDLERS ->
-                        "indexer \"%s\" does not take triggers on this node now; the node is starting or stopping"
+                        "job \"%s\" does not accept triggers on this node now; the node is starting or stopping"
                                 .formatted(indexer);
                     case TIMEOUT ->
-                        "indexer \"%s\" has the trigger, but has not decided within %d ms"
+                        "job \"%s\" received the trigger, but has not decided within %d ms"
                                 .formatted(indexer, patience.toMillis());
-                    default -> "indexer \"%s\" could not decide: %s".formatted(indexer, failure.getMessage());
+                    default -> "job \"%s\" could not process the trigger: %s".formatted(indexer, failure.getMessage());
                 };
         return new UndecidedTriggerException(kind == ReplyFailure.TIMEOUT ? Why.NOT_YET : Why.NOT_TAKEN, message);
     }

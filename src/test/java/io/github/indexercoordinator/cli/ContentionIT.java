@@ -24,11 +24,8 @@ final class ContentionIT extends OneRedis {
         aRunAndOneWhoWaited(Duration.ofHours(1));
 
         String text = done("contention price");
-        assertTrue(text.startsWith("price: 2 tries, 1 won at once, 1 (50 %) skipped\n"), text);
-        assertTrue(
-                text.contains(
-                        "Runs: 1 ended (1 succeeded); the completed ones typically after 90 s, the longest after 90 s"),
-                text);
+        assertTrue(text.startsWith("price: attempts: 2, won immediately: 1, skipped: 1 (50 %)\n"), text);
+        assertTrue(text.contains("Runs: 1 ended (1 succeeded); median duration 90 s, longest 90 s"), text);
         assertTrue(text.contains("web2 1 × held by web1"), text);
         assertTrue(text.contains(" web2: held by web1, 59 s of its lease left, 40 ms into its run"), text);
         assertEquals(1, json("contention --json").getInteger("skipped"));
@@ -40,7 +37,7 @@ final class ContentionIT extends OneRedis {
         aRunAndOneWhoWaited(Duration.ofHours(1));
         String at = Instant.now().minus(Duration.ofHours(1)).toString();
         assertTrue(done("contention price --at " + at).contains(" web2: price skipped, held by web1, 59 s"), at);
-        assertTrue(done("contention price --at 2026-01-01T00:00:00Z").startsWith("Nothing is known"));
+        assertTrue(done("contention price --at 2026-01-01T00:00:00Z").startsWith("No events"));
     }
 
     @Test
@@ -49,16 +46,18 @@ final class ContentionIT extends OneRedis {
         site.probe.tell("hset", "indexer:history:skips:" + hour + "Z", "[\"price\",\"web2\",\"held\",\"web1\"]", 12);
 
         assertEquals(12, json("contention --json price").getInteger("skipped"));
-        assertTrue(done("contention").contains("of 12 skips only the newest 0 are in the history"), done("contention"));
+        assertTrue(
+                done("contention").contains("of 12 skips, the history has details for only the newest 0"),
+                done("contention"));
     }
 
     @Test
     void withoutRedisAndANodeNobodyCanSay() {
         site.redis.close();
-        Spoken spoken = site.type("contention --node http://127.0.0.1:1");
+        Spoken spoken = site.type("contention");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode(), spoken.err());
-        assertTrue(spoken.err().contains("Redis does not respond"), spoken.err());
-        assertTrue(spoken.err().contains("no node at http://127.0.0.1:1"), spoken.err());
+        assertTrue(spoken.err().contains("Redis is unavailable"), spoken.err());
+        assertTrue(spoken.err().contains("no node at http://127.0.0.1:"), spoken.err());
     }
 
     @Test

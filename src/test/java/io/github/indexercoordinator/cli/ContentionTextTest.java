@@ -11,7 +11,8 @@ class ContentionTextTest {
     void whatWaitedIsToldBesideWhatWonAtOnce() {
         String text = details(indexer().put("queued", 4L).put("wonAfterWaiting", 1L));
         assertTrue(
-                text.contains("price: 7 tries, 1 won at once, 2 (29 %) skipped, 4 waited; 1 run was begun for those"),
+                text.contains(
+                        "price: attempts: 7, won immediately: 1, skipped: 2 (29 %), queued: 4; 1 run was started"),
                 text);
     }
 

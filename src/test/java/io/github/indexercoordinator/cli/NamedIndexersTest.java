@@ -14,8 +14,8 @@ final class NamedIndexersTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "nosuch | ; there are price, stock",
-                "5m     | ; a duration stands behind =, as in --wait=5m",
+                "nosuch | ; configured jobs: price, stock",
+                "5m     | ; use --wait=5m (the = is required)",
                 "stick  | ''"
             })
     void whoNamesAnotherIsToldWhatToName(String name, String hint) {

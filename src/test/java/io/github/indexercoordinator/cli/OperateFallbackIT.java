@@ -56,7 +56,7 @@ final class OperateFallbackIT extends TwoStores {
         site.redis.kill();
         Spoken spoken = site.type("release customer --force");
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        assertTrue(spoken.out().contains("revoked: web2 ends its work"), spoken.out());
+        assertTrue(spoken.out().contains("revoked: web2 stops the run"), spoken.out());
         assertTrue(spoken.err().startsWith("redis does not respond ("), spoken.err());
         assertTrue(inMysql("customer").startsWith("revoked:"), inMysql("customer"));
         assertTrue(site.type("release customer --force --now").out().endsWith("deleted: customer is free\n"));
@@ -82,7 +82,9 @@ final class OperateFallbackIT extends TwoStores {
         assertTrue(done("status").contains("it ends with that program's connection to MySQL"), done("status"));
         Spoken spoken = site.type("release customer --force");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode(), spoken.out());
-        assertTrue(spoken.err().contains("ends only with its holder: customer is held by '(GET_LOCK of"), spoken.err());
+        assertTrue(
+                spoken.err().contains("only the holder can release this lock: customer is held by '(GET_LOCK of"),
+                spoken.err());
     }
 
     @Test
@@ -170,9 +172,7 @@ final class OperateFallbackIT extends TwoStores {
         Spoken spoken = site.type("status --node http://127.0.0.1:1");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
         assertTrue(
-                spoken.err()
-                        .matches(
-                                "no lock store responds: .*; no node at http://127.0.0.1:1: nothing listens there .*\n"),
+                spoken.err().matches("no lock store responds: .*; no node at http://127.0.0.1:1: cannot connect .*\n"),
                 spoken.err());
     }
 

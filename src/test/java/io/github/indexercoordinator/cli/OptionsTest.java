@@ -62,7 +62,7 @@ final class OptionsTest {
     @Test
     void theNearestIndexerIsNamed() throws Exception {
         assertEquals(
-                "unknown indexer \"prise\"; did you mean \"price\"?\n",
+                "unknown job \"prise\"; did you mean \"price\"?\n",
                 run("trigger prise").err());
     }
 

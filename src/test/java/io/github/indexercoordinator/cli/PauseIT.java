@@ -32,7 +32,7 @@ final class PauseIT extends OneRedis {
     @Test
     void whoStillRunsIsNamed() throws Exception {
         site.probe.tell("set", "indexer_lock:stock", "web2:1:0123456789abcdef", "PX", 60_000);
-        assertEquals("stock: paused for 1 h; what web2 runs goes on\n", done("pause stock"));
+        assertEquals("stock: paused for 1 h; the current run on web2 continues\n", done("pause stock"));
     }
 
     @Test
@@ -47,7 +47,7 @@ final class PauseIT extends OneRedis {
         assertEquals(2, web2.heard().getJsonArray("indexer").size());
         assertTrue(said.contains("\nprice is paused by "), said);
         assertTrue(said.contains("@web1 for 30 min: deploy; this trigger starts nothing\n"), said);
-        assertTrue(said.endsWith("\n  -> indexer-coordinator resume price\n"), said);
+        assertTrue(said.contains("\n  -> indexer-coordinator resume price\n"), said);
         assertEquals("", done("trigger -q price"));
     }
 

@@ -18,8 +18,8 @@ final class ReleaseIT extends OneRedis {
     void theHolderIsShownAndItsTokenReplacedForTheTimeLeft() throws Exception {
         site.probe.tell("set", KEY, WEB2, "PX", 60_000);
         String said = done("release price --force");
-        assertTrue(said.startsWith("price is held by web2; its lease ends in "), said);
-        assertTrue(said.contains("revoked: web2 ends its work at its next heartbeat"), said);
+        assertTrue(said.startsWith("price is held by web2; its lease expires in "), said);
+        assertTrue(said.contains("revoked: web2 stops the run at its next heartbeat"), said);
         String token = site.probe.tell("get", KEY);
         assertEquals("revoked:" + WEB2, token);
         long left = Long.parseLong(site.probe.tell("pttl", KEY));
@@ -54,7 +54,7 @@ final class ReleaseIT extends OneRedis {
     void nowSaysThatALivingHolderOverlapsAndDeletes() throws Exception {
         site.probe.tell("set", KEY, WEB2, "PX", 60_000);
         String said = done("release price --force --now");
-        assertTrue(said.contains("overlaps with the next run"), said);
+        assertTrue(said.contains("two runs may overlap"), said);
         assertTrue(said.endsWith("deleted: price is free\n"), said);
         assertEquals("0", site.probe.tell("exists", KEY));
     }

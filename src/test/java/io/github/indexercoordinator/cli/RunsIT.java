@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -57,6 +58,16 @@ final class RunsIT extends OneRedis {
         String text = done("runs");
         assertTrue(text.contains("0123456789abcdef  lock-lost: revoked by deploy@web2\n"), text);
         assertTrue(text.contains("bbbb              lock-lost: taken\n"), text);
+    }
+
+    @Test
+    void historyThatWasNotReadToItsEndIsCalledIncomplete() throws Exception {
+        assertThat(site.type("runs price").err()).isEmpty();
+        site.probe.tell(
+                "eval",
+                "for i = 1, 50001 do redis.call('xadd', 'indexer:history', '*', 'event', '{}') end return 1",
+                "0");
+        assertThat(site.type("runs price").err()).contains("incomplete");
     }
 
     private void lost(String id, String cause, Instant at) throws Exception {

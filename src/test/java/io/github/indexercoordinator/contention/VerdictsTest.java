@@ -20,7 +20,8 @@ class VerdictsTest {
 
     @Test
     void whereNothingIsSkippedThereIsNothingToSay() {
-        assertEquals("Nobody has asked for it.", only(Kind.QUIET).text());
+        assertEquals(
+                "No triggers were recorded in this period.", only(Kind.QUIET).text());
         sketch.won(ofMinutes(5), "web1");
         assertEquals(Level.NORMAL, only(Kind.QUIET).level());
         sketch.skipped(ofMinutes(9), "web1", "draining");
@@ -32,7 +33,7 @@ class VerdictsTest {
         everyMinutes(5, 12, ofMinutes(1));
         Verdict verdict = only(Kind.SAME_MOMENT);
         assertEquals(Level.NORMAL, verdict.level());
-        assertTrue(verdict.text().startsWith("12 of 12 skips"), verdict.text());
+        assertTrue(verdict.text().contains("just started the run: 12 of 12."), verdict.text());
     }
 
     @Test
@@ -67,8 +68,8 @@ class VerdictsTest {
         Verdict verdict = only(Kind.OUTLASTS_SCHEDULE);
         assertEquals(Level.CHANGE, verdict.level());
         assertEquals(Optional.of(ofMinutes(10)), verdict.interval());
-        assertTrue(verdict.text().startsWith("10 of 20 times"), verdict.text());
-        assertTrue(verdict.text().contains("asked for every 5 min."), verdict.text());
+        assertTrue(verdict.text().startsWith("10 of 20 triggers"), verdict.text());
+        assertTrue(verdict.text().contains("triggered every 5 min."), verdict.text());
         assertTrue(verdict.text().endsWith("Every 10 min would fit."), verdict.text());
     }
 
@@ -129,7 +130,7 @@ class VerdictsTest {
     void ofFewRunsNoTwentiethIsNamed() {
         lateEveryOther(10);
         String few = only(Kind.OUTLASTS_SCHEDULE).text();
-        assertTrue(few.contains("Of 10 completed runs the usual took 8 min, the longest 8 min."), few);
+        assertTrue(few.contains("Of 10 completed runs, the median took 8 min and the longest 8 min."), few);
     }
 
     @Test
@@ -137,7 +138,7 @@ class VerdictsTest {
         sketch.held(ofMinutes(1), "web1", Sketch.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
         Verdict verdict = only(Kind.REVOKED);
         assertEquals(Level.NORMAL, verdict.level());
-        assertTrue(verdict.text().startsWith("1 skip, for somebody had revoked the lock"), verdict.text());
+        assertTrue(verdict.text().startsWith("1 skip because the lock was revoked"), verdict.text());
     }
 
     @Test
@@ -176,7 +177,7 @@ class VerdictsTest {
         Verdict verdict = of(Kind.NEVER_WINS).get(0);
         assertEquals(Optional.of("web3"), verdict.node());
         assertEquals(Level.LOOK, verdict.level());
-        assertTrue(verdict.text().contains("20 times and never won. It comes typically 40 ms after"), verdict.text());
+        assertTrue(verdict.text().contains("20 times and never won. It typically arrives 40 ms after"), verdict.text());
     }
 
     @Test
@@ -185,7 +186,7 @@ class VerdictsTest {
             sketch.won(ofMinutes(5L * i), "web1");
             sketch.held(ofMinutes(5L * i).plusSeconds(3), "web2", "web1", ofSeconds(3));
         }
-        assertTrue(of(Kind.NEVER_WINS).get(0).text().contains("look at its clock"), sketch.verdicts()::toString);
+        assertTrue(of(Kind.NEVER_WINS).get(0).text().contains("check its clock"), sketch.verdicts()::toString);
     }
 
     @Test
@@ -213,8 +214,7 @@ class VerdictsTest {
         assertEquals(Optional.of("web2"), verdict.node());
         assertTrue(
                 verdict.text()
-                        .startsWith(
-                                "web2 was gone in mid-run, 2 times; web3 began the run again at 2026-11-30T01:02:00Z."),
+                        .startsWith("web2 disappeared during a run 2 times; web3 took over at 2026-11-30T01:02:00Z."),
                 verdict.text());
     }
 

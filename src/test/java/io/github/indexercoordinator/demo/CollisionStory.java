@@ -26,23 +26,23 @@ final class CollisionStory {
     }
 
     private void deadlock() throws Exception {
-        narrator.act("Without the coordinator: two crons reindex at the same minute, and get into a deadlock");
+        narrator.act("Without the coordinator: two cron jobs reindex in the same minute and deadlock");
         web1.pace(2);
         web2.pace(2);
         StandInMagento.Call one = begun("web1", web1, "emptied");
         StandInMagento.Call other = begun("web2", web2, "emptied");
         both(one, other, "checked");
-        narrator.say("both have looked whether somebody is at work, and nobody was");
+        narrator.say("both checked for a running reindex and found none");
         both(one, other, "emptied");
         int failures = ended("web1", one) + ended("web2", other);
         check(failures > 0, "one of the two fails, or both");
-        check((one.output() + other.output()).contains("1213 Deadlock"), "it fails by a deadlock");
+        check((one.output() + other.output()).contains("1213 Deadlock"), "it fails with a deadlock");
         check(shop.builds(PRICE) == 2, "the work is done twice");
-        narrator.say("the same work was done twice, once in vain; the state is now: " + shop.state(PRICE));
+        narrator.say("the same work was done twice; the indexer's state is now: " + shop.state(PRICE));
     }
 
     private void overwrittenSwap() throws Exception {
-        narrator.act("The same, a moment apart: one swaps in the table that the other has just emptied");
+        narrator.act("The same, a moment apart: one run swaps in the table that the other has just emptied");
         web1.pace(0.1);
         web2.pace(0.1);
         StandInMagento.Call one = begun("web1", web1, "filled");
@@ -54,13 +54,13 @@ final class CollisionStory {
         other.letGo("checked");
         other.awaitStep("emptied");
         one.letGo("filled");
-        check(ended("web1", one) == 0, "it tells a success");
+        check(ended("web1", one) == 0, "it reports success");
         List<String> faults = shop.faults();
         narrator.redis("mysql> SELECT fault FROM standin_fault");
         narrator.redis(String.join("\n", faults));
         check(faults.contains("200 products are missing from the price index"), "the shop has no prices any more");
         other.letGo("emptied");
-        check(ended("web2", other) == 0, "it tells a success");
+        check(ended("web2", other) == 0, "it reports success");
     }
 
     private StandInMagento.Call begun(String server, StandInMagento magento, String heldAt) throws Exception {
@@ -77,14 +77,14 @@ final class CollisionStory {
 
     private int ended(String server, StandInMagento.Call call) throws Exception {
         int code = call.exitCode();
-        narrator.say(server + " ends with exit code " + code);
+        narrator.say(server + " exits with code " + code);
         narrator.redis(call.output());
         return code;
     }
 
     private static void check(boolean so, String what) {
         if (!so) {
-            throw new AssertionError("it is not so that " + what);
+            throw new AssertionError("expectation not met: " + what);
         }
     }
 }

@@ -42,7 +42,7 @@ public final class Demo {
             try (EventFeed events = new EventFeed(new RespConnection(port), narrator::event);
                     RedisShell redis = new RedisShell(new RespConnection(port), narrator)) {
                 acts.tell(port, events, redis);
-                narrator.headline("Everything went as told.");
+                narrator.headline("All checks passed.");
                 return true;
             }
         } catch (Exception | AssertionError failure) {
@@ -52,7 +52,7 @@ public final class Demo {
     }
 
     private void tell(int port, EventFeed events, RedisShell redis) throws Exception {
-        narrator.say("a Redis listens on port " + port + "; a MariaDB and three nodes are starting");
+        narrator.say("Redis is listening on port " + port + "; starting MariaDB and three nodes");
         Fleet fleet = new Fleet(site, MariadbProcess.shared());
         fleet.start();
         narrator.say("all three are ready");
@@ -60,19 +60,19 @@ public final class Demo {
     }
 
     private void tellOfMagento(int port, EventFeed events, RedisShell redis) throws Exception {
-        narrator.say("a Redis listens on port " + port + "; a MariaDB is starting");
+        narrator.say("Redis is listening on port " + port + "; starting MariaDB");
         new MagentoStory(site, MariadbProcess.shared(), narrator, events, redis).tell();
     }
 
     private void tellOfRedlock(int port, EventFeed events, RedisShell redis) throws Exception {
-        narrator.say("a Redis listens on port " + port + "; two more are starting");
+        narrator.say("Redis is listening on port " + port + "; starting two more");
         new RedlockStory(site, narrator, events, redis).tell();
     }
 
     private void report(Throwable failure) {
         narrator.failure(failure instanceof AssertionError ? "FAILED: " + failure.getMessage() : "FAILED: " + failure);
         for (NodeProcess node : site.nodes()) {
-            narrator.failure("The end of the log of " + node.name() + ":");
+            narrator.failure("Last log lines of " + node.name() + ":");
             lastLines(node);
         }
     }
@@ -81,7 +81,7 @@ public final class Demo {
         try {
             node.lastLines(LOG_LINES).forEach(narrator::failure);
         } catch (IOException e) {
-            narrator.failure("(not to be read: " + e.getMessage() + ")");
+            narrator.failure("(cannot be read: " + e.getMessage() + ")");
         }
     }
 }

@@ -18,7 +18,7 @@ final class EventLine {
                         event.getString("node"),
                         event.getString("event"),
                         details(event),
-                        Boolean.TRUE.equals(event.getBoolean("late")) ? " (told late)" : "");
+                        Boolean.TRUE.equals(event.getBoolean("late")) ? " (published late)" : "");
     }
 
     static String colour(JsonObject event) {
@@ -69,11 +69,14 @@ final class EventLine {
     private static String holding(JsonObject event) {
         return event.getValue("holderOwner") == null
                 ? ""
-                : " by %s, %d ms left".formatted(holder(event), event.getLong("remainingMs"));
+                : " by " + holder(event)
+                        + Optional.ofNullable(event.getLong("remainingMs"))
+                                .map(", %d ms left"::formatted)
+                                .orElse("");
     }
 
     private static String holder(JsonObject skipped) {
         return Optional.ofNullable(skipped.getString("holder"))
-                .orElse("a foreign owner, " + skipped.getString("holderOwner"));
+                .orElse("an external program, " + skipped.getString("holderOwner"));
     }
 }

@@ -30,24 +30,24 @@ final class FallbackStory {
     }
 
     void tell(EventFeed before, RedisShell redis) throws Exception {
-        narrator.act("Redis dies in mid-run: the run goes on under MySQL");
+        narrator.act("Redis crashes during a run: the run continues under its MySQL lock");
         redis.show("PUBLISH", "indexer:trigger", Fleet.INDEXER);
         JsonObject won = before.next("lock-won");
         check(BOTH.equals(won.getJsonArray("stores")), "the run holds both stores");
         site.redis().kill();
         narrator.say("kill -9 of Redis");
-        eventually("the work goes on for longer than the ttl", () -> beats(won).size() >= BEATS_OF_A_TTL);
-        narrator.say("after more than a ttl of " + Fleet.TTL_MILLIS + " ms it still works: beat "
+        eventually("the job runs for longer than the TTL", () -> beats(won).size() >= BEATS_OF_A_TTL);
+        narrator.say("after more than the TTL of " + Fleet.TTL_MILLIS + " ms the job is still running: beat "
                 + beats(won).size());
-        narrator.act("The next run is won in MySQL");
+        narrator.act("The next run takes its lock in MySQL");
         shell.run("trigger", Fleet.OF_GROUP.get(1), "--wait");
         redisReturns();
     }
 
     private void redisReturns() throws Exception {
-        narrator.act("Redis returns, and hears what it has missed");
+        narrator.act("Redis returns and receives the events it missed");
         site.redis().start();
-        narrator.say("Redis listens again; it was empty when it started");
+        narrator.say("Redis has restarted without its data");
         int port = site.redis().port();
         try (EventFeed events = new EventFeed(new RespConnection(port), narrator::event);
                 RedisShell redis = new RedisShell(new RespConnection(port), narrator)) {
@@ -60,7 +60,7 @@ final class FallbackStory {
             while (Boolean.TRUE.equals(won.getBoolean("late"))) {
                 won = events.next("lock-won");
             }
-            check(BOTH.equals(won.getJsonArray("stores")), "all is as before: both stores");
+            check(BOTH.equals(won.getJsonArray("stores")), "the run holds both stores again");
         }
     }
 
@@ -71,7 +71,7 @@ final class FallbackStory {
 
     private static void check(boolean so, String what) {
         if (!so) {
-            throw new AssertionError("it is not so that " + what);
+            throw new AssertionError("expectation not met: " + what);
         }
     }
 }

@@ -74,7 +74,7 @@ final class MagentoStory {
     }
 
     private void peace(int round) throws Exception {
-        narrator.act("Round " + round + ": two crons ask at the same minute, one node works");
+        narrator.act("Round " + round + ": two cron jobs trigger in the same minute, and one node reindexes");
         shop.tell("UPDATE catalog_product_entity SET price = price + 1");
         int built = shop.builds(PRICE);
         for (int cron = 1; cron <= 2; cron++) {
@@ -96,13 +96,13 @@ final class MagentoStory {
 
     private void sound() throws Exception {
         List<String> faults = shop.faults();
-        check(faults.isEmpty(), "the index is sound: " + faults);
+        check(faults.isEmpty(), "the index is correct: " + faults);
         check(shop.state(PRICE).equals("valid"), "its state is valid");
-        narrator.say("the index is verified: every product once, all by one build, every price right");
+        narrator.say("index verified: each product appears once, from one build, with the correct price");
     }
 
     private void killedAndRepaired() throws Exception {
-        narrator.act("A node is killed in mid-build: its build ends with it, and leaves Magento's mark behind");
+        narrator.act("A node is killed during a reindex: the reindex stops, and Magento still marks it as working");
         for (StandInMagento server : servers.values()) {
             server.pace(2);
         }
@@ -114,7 +114,7 @@ final class MagentoStory {
         site.node(node).process().destroyForcibly();
         narrator.say("kill -9 of " + node);
         magento("web1", "indexer:status", PRICE);
-        narrator.act("Another node takes over: it resets what the dead one has left, and builds anew");
+        narrator.act("Another node takes over: it resets the stale state and reindexes");
         JsonObject takeover = events.next("lock-won");
         check("takeover".equals(takeover.getString("reason")), "the run is a takeover");
         JsonObject released = events.next("released");
@@ -137,7 +137,7 @@ final class MagentoStory {
 
     private static void check(boolean so, String what) {
         if (!so) {
-            throw new AssertionError("it is not so that " + what);
+            throw new AssertionError("expectation not met: " + what);
         }
     }
 }

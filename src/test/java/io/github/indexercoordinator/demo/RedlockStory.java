@@ -60,7 +60,7 @@ final class RedlockStory {
     }
 
     private void impossibleSetUps() throws Exception {
-        narrator.act("Set-ups that cannot work are refused");
+        narrator.act("Invalid setups are rejected");
         RedisProcess replica = site.anotherRedis();
         replica.follow(site.redis());
         String one = site.redis().uri();
@@ -71,9 +71,9 @@ final class RedlockStory {
                 site.startNode("replica", settings(List.of(one, servers.get(1).uri(), replica.uri()))));
         for (NodeProcess node : refused) {
             int code = node.awaitExit();
-            narrator.say(node.name() + " has left with exit code " + code + ": "
+            narrator.say(node.name() + " exited with code " + code + ": "
                     + node.lastLines(1).get(0));
-            check(code == 78, "a set-up that cannot work ends with 78");
+            check(code == 78, "an invalid setup exits with 78");
             site.end(node);
         }
         replica.close();
@@ -106,7 +106,7 @@ final class RedlockStory {
     }
 
     private JsonObject wonOnceServersVote() throws Exception {
-        narrator.act("A trigger on three independent servers: whoever has the lock on two of them runs it");
+        narrator.act("Three independent Redis servers: the node that locks two of them runs the job");
         trigger(LONG, "first");
         JsonObject won = events.next("lock-won");
         eventually("its work is under way", () -> !Traces.of(runId(won)).isEmpty());
@@ -114,14 +114,16 @@ final class RedlockStory {
     }
 
     private JsonObject aNodeIsPaused(JsonObject won) throws Exception {
-        narrator.act("\"A process that was paused goes on after its lock has run out\": not its work");
+        narrator.act("Objection: a paused process continues after its lock expires. The guard kills the job first");
         NodeProcess node = site.node(won.getString("node"));
         Signal.send("STOP", node.process().pid());
         long stopped = System.nanoTime();
         narrator.say("kill -STOP " + node.process().pid() + " (" + node.name() + ")");
-        eventually("nothing of the run is alive", () -> Traces.of(runId(won)).isEmpty());
-        check(owner(won).equals(first.quietly("GET", KEY)), "the work is gone before the lock is");
-        narrator.say("%d ms later its work has been ended, and the lock still has %s ms"
+        eventually(
+                "all processes of the run have exited",
+                () -> Traces.of(runId(won)).isEmpty());
+        check(owner(won).equals(first.quietly("GET", KEY)), "the job stops before its lock expires");
+        narrator.say("%d ms later the job has been killed, and the lock still has %s ms left"
                 .formatted(millisSince(stopped), first.quietly("PTTL", KEY)));
         JsonObject next = events.next("lock-won");
         check("takeover".equals(next.getString("reason")), "another node repeats the run");
@@ -132,12 +134,12 @@ final class RedlockStory {
     }
 
     private void aWriteComesLate(JsonObject before, JsonObject now) throws Exception {
-        narrator.act("\"A write may come later than the lock lives\": storage that compares the fence refuses it");
+        narrator.act("Objection: a write can arrive after the lock expires. Storage that checks the fence rejects it");
         String old = before.getValue("fence").toString();
         String fresh = now.getValue("fence").toString();
-        write("the run that has the lock now", fresh, "20.00", "written");
-        write("a late write of the run before it", old, "10.00", "refused");
-        narrator.say("without that comparison it does damage:");
+        write("the current lock holder", fresh, "20.00", "written");
+        write("a late write from the previous run", old, "10.00", "refused");
+        narrator.say("without that check, the late write corrupts the data:");
         first.show("HSET", "unchecked", "price", "20.00");
         first.show("HSET", "unchecked", "price", "10.00");
         first.show("HGET", "unchecked", "price");
@@ -150,23 +152,23 @@ final class RedlockStory {
     }
 
     private void aClockJumps(JsonObject won) throws Exception {
-        narrator.act("\"A server's clock may jump\": it loses that server's vote");
-        narrator.say("what an hour forward does to a lock there:");
+        narrator.act("Objection: a server's clock can jump. Only that server's vote is lost");
+        narrator.say("a jump of one hour has this effect on the lock:");
         first.show("PEXPIRE", KEY, "0");
         stillExcluded(won, "jump");
-        eventually("the heartbeat takes it back", () -> owner(won).equals(first.quietly("GET", KEY)));
-        narrator.say("the next heartbeat has taken the lock there back");
+        eventually("the heartbeat restores the lock", () -> owner(won).equals(first.quietly("GET", KEY)));
+        narrator.say("the next heartbeat has restored the lock on that server");
     }
 
     private void aServerForgets(JsonObject won) throws Exception {
-        narrator.act("\"A server may restart without its data\": it has no vote for one ttl");
+        narrator.act("Objection: a server can restart without its data. It has no vote for one TTL");
         RedisProcess server = servers.get(1);
         server.kill();
         server.start();
-        narrator.say("the second server has begun anew, and is empty");
+        narrator.say("the second server has restarted without its data");
         stillExcluded(won, "empty");
-        eventually("the heartbeat takes it back", () -> owner(won).equals(server.ask("GET", KEY)));
-        narrator.say("the next heartbeat has taken the lock there back");
+        eventually("the heartbeat restores the lock", () -> owner(won).equals(server.ask("GET", KEY)));
+        narrator.say("the next heartbeat has restored the lock on that server");
     }
 
     private void stillExcluded(JsonObject won, String id) throws Exception {
@@ -175,7 +177,7 @@ final class RedlockStory {
             JsonObject skipped = skipped(id);
             check("held".equals(skipped.getString("reason")), "the lock is held as before");
         }
-        check(!Traces.of(runId(won)).isEmpty(), "the run goes on");
+        check(!Traces.of(runId(won)).isEmpty(), "the run continues");
     }
 
     private JsonObject skipped(String id) throws InterruptedException {
@@ -187,7 +189,7 @@ final class RedlockStory {
     }
 
     private void answersAreLost() throws Exception {
-        narrator.act("\"An answer may be lost\": nobody knows who has won, and still nobody runs beside another");
+        narrator.act("Objection: a reply can be lost. Runs still never overlap");
         Random random = new Random();
         for (int i = 0; i < LOST_ANSWERS; i++) {
             trigger(SHORT, "lost-" + i);
@@ -197,7 +199,7 @@ final class RedlockStory {
             while (!SHORT.equals(released.getString("indexer"))) {
                 released = events.next("released");
             }
-            check("succeeded".equals(released.getString("outcome")), "each run was alone");
+            check("succeeded".equals(released.getString("outcome")), "no runs overlapped");
             lines.forEach(FaultProxy::reset);
             eventually("web1 has its connections again", () -> {
                 site.node("web1").awaitReady();
@@ -205,17 +207,19 @@ final class RedlockStory {
             });
         }
         narrator.say(LOST_ANSWERS
-                + " times web1 was cut off in the middle of a race: no two runs at once, no trigger without its run");
+                + " times web1 was disconnected during a race: no runs overlapped and no trigger was lost");
     }
 
     private void theMajorityIsLost(JsonObject won) throws Exception {
-        narrator.act("The majority is lost: the work ends before its lease does");
+        narrator.act("The majority is lost: the job is killed before its lease expires");
         long killed = System.nanoTime();
         servers.get(1).kill();
         servers.get(2).kill();
-        eventually("nothing of the run is alive", () -> Traces.of(runId(won)).isEmpty());
+        eventually(
+                "all processes of the run have exited",
+                () -> Traces.of(runId(won)).isEmpty());
         long took = millisSince(killed);
-        narrator.say("%d ms later its work has been ended; its lease was good for %d ms at most"
+        narrator.say("%d ms later the job has been killed; its lease was valid for at most %d ms"
                 .formatted(took, TTL_MILLIS));
         check(took < TTL_MILLIS, "the work ends within the lease");
         trigger(LONG, "few");
@@ -243,7 +247,7 @@ final class RedlockStory {
 
     private static void check(boolean so, String what) {
         if (!so) {
-            throw new AssertionError("it is not so that " + what);
+            throw new AssertionError("expectation not met: " + what);
         }
     }
 }

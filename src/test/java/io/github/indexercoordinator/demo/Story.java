@@ -50,7 +50,7 @@ final class Story {
     }
 
     private JsonObject race() throws Exception {
-        narrator.act("A trigger for three nodes: one of them runs it");
+        narrator.act("Three nodes receive a trigger: one of them runs the job");
         trigger();
         JsonObject won = events.next("lock-won");
         for (int loser = 1; loser < site.nodes().size(); loser++) {
@@ -62,16 +62,16 @@ final class Story {
     }
 
     private void sameTruthInRedis(JsonObject won) throws Exception {
-        narrator.act("Redis shows the same");
+        narrator.act("The lock and the ledger in Redis");
         check(owner(won).equals(redis.show("GET", KEY)), "the lock's value is the winner's token");
-        check(redis.show("PTTL", KEY) instanceof Long left && left > 0, "the lock has an end");
+        check(redis.show("PTTL", KEY) instanceof Long left && left > 0, "the lock has an expiry");
         check(
                 String.valueOf(redis.show("HGET", LEDGER, "ledger")).contains(owner(won)),
                 "the ledger has the winner's run");
     }
 
     private void outliveTheFirstTtl(JsonObject won) throws Exception {
-        narrator.act("The heartbeat keeps the lock longer than its ttl of " + Fleet.TTL_MILLIS + " ms");
+        narrator.act("Heartbeats keep the lock beyond its TTL of " + Fleet.TTL_MILLIS + " ms");
         Renewals renewals = new Renewals();
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Fleet.TTL_MILLIS);
         eventually("the lock outlives its first ttl", () -> {
@@ -82,7 +82,7 @@ final class Story {
     }
 
     private void released() throws Exception {
-        narrator.act("The work ends, and the lock is free");
+        narrator.act("The job finishes, and the lock is released");
         JsonObject released = events.next("released");
         check("succeeded".equals(released.getString("outcome")), "the run succeeds");
         check(released.getLong("heldMs") > Fleet.TTL_MILLIS, "the lock was held longer than its ttl");
@@ -90,18 +90,20 @@ final class Story {
     }
 
     private void foreignLockExcludesUs() throws Exception {
-        narrator.act("A lock that a shell script sets excludes the nodes");
+        narrator.act("A lock set by a shell script blocks the nodes");
         redis.show("SET", KEY, FOREIGN, "NX", "PX", "300000");
         trigger();
         for (NodeProcess node : site.nodes()) {
             JsonObject skipped = events.next("skipped");
-            check(FOREIGN.equals(skipped.getString("holderOwner")), node.name() + " or another knows the script");
+            check(
+                    FOREIGN.equals(skipped.getString("holderOwner")),
+                    node.name() + " or another node reports the script as the holder");
         }
         redis.show("DEL", KEY);
     }
 
     private JsonObject winnerIsKilled() throws Exception {
-        narrator.act("The winner is killed in mid-run: its work ends before its lease");
+        narrator.act("The winner is killed during a run: its job stops before the lease expires");
         trigger();
         JsonObject won = events.next("lock-won");
         awaitWork(won);
@@ -109,16 +111,18 @@ final class Story {
         node.process().destroyForcibly();
         long killed = System.nanoTime();
         narrator.say("kill -9 " + node.process().pid() + " (" + node.name() + ")");
-        eventually("nothing of the run is alive", () -> Traces.of(runId(won)).isEmpty());
-        check(owner(won).equals(redis.quietly("GET", KEY)), "the work is gone before the lock is");
-        narrator.say("%d ms later no process of the run is left; the last it wrote: %s"
+        eventually(
+                "all processes of the run have exited",
+                () -> Traces.of(runId(won)).isEmpty());
+        check(owner(won).equals(redis.quietly("GET", KEY)), "the job stops before its lock expires");
+        narrator.say("%d ms later all processes of the run have exited; last output: %s"
                 .formatted((System.nanoTime() - killed) / 1_000_000, lastBeat(won)));
         redis.show("PTTL", KEY);
         return won;
     }
 
     private JsonObject anotherTakesOver(JsonObject killed) throws Exception {
-        narrator.act("Another node takes over when that lease is over");
+        narrator.act("Another node takes over when the lease expires");
         String beat = lastBeat(killed);
         JsonObject won = events.next("lock-won");
         check("takeover".equals(won.getString("reason")), "the run is a takeover");
@@ -130,25 +134,25 @@ final class Story {
     }
 
     private JsonObject nodeIsStopped(JsonObject running) throws Exception {
-        narrator.act("That node gets TERM: it ends its work, releases, and the last node goes on");
+        narrator.act("That node receives SIGTERM: it stops the job and hands it off to the last node");
         NodeProcess node = site.node(node(running));
         node.process().destroy();
         narrator.say("kill -TERM " + node.process().pid() + " (" + node.name() + ")");
-        check("interrupted".equals(events.next("released").getString("outcome")), "the run is told as interrupted");
+        check("interrupted".equals(events.next("released").getString("outcome")), "the run is reported as interrupted");
         // The guard, whose words led to this, may not have left yet: it carries the id, but no such variable.
         check(
                 Traces.of("INDEXER_RUN_ID=" + runId(running)).isEmpty(),
-                "nothing of the run is alive when it is told as released");
+                "all processes of the run exit before the lock is released");
         JsonObject won = events.next("lock-won");
-        check("handoff".equals(won.getString("reason")), "the run is handed on");
+        check("handoff".equals(won.getString("reason")), "the run is handed off");
         int code = node.awaitExit();
-        narrator.say(node.name() + " has left with exit code " + code);
+        narrator.say(node.name() + " exited with code " + code);
         check(code == 0, "a stopped node exits with 0");
         return won;
     }
 
     private void lastNodeCompletes(JsonObject running) throws Exception {
-        narrator.act("In the end the trigger has had its whole run");
+        narrator.act("The triggered run finally completes");
         JsonObject released = events.next("released");
         check(runId(running).equals(runId(released)), "the last run is the one that ends");
         check("succeeded".equals(released.getString("outcome")), "the run succeeds");
@@ -191,7 +195,7 @@ final class Story {
 
     private static void check(boolean so, String what) {
         if (!so) {
-            throw new AssertionError("it is not so that " + what);
+            throw new AssertionError("expectation not met: " + what);
         }
     }
 }

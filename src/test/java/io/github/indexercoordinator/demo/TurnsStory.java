@@ -27,7 +27,7 @@ final class TurnsStory {
     }
 
     private void oneMoreRunFollows() throws Exception {
-        narrator.act("An indexer that queues: one more run follows the present one, however many ask");
+        narrator.act("With whenBusy: queue, any number of triggers during a run cause one more run");
         trigger(Fleet.QUEUEING);
         events.next("lock-won");
         othersSkip("held");
@@ -40,7 +40,7 @@ final class TurnsStory {
     }
 
     private void aGroupTakesTurns() throws Exception {
-        narrator.act("Two indexers of one group: the second waits for its turn");
+        narrator.act("Two jobs in one group: the second waits for the first");
         trigger(Fleet.OF_GROUP.get(0));
         events.next("lock-won");
         othersSkip("held");
@@ -55,7 +55,7 @@ final class TurnsStory {
     }
 
     private void nothingStartsInAPause() throws Exception {
-        narrator.act("A pause holds on every node");
+        narrator.act("A pause applies to every node");
         shell.run("pause", Fleet.INDEXER, "--for", "10m", "--reason", "release 42");
         trigger(Fleet.INDEXER);
         for (int node = 0; node < nodes(); node++) {
@@ -71,7 +71,7 @@ final class TurnsStory {
     private void allWait(String reason, int triggers) throws Exception {
         for (int told = 0; told < triggers * nodes(); told++) {
             String given = events.next("queued").getString("reason");
-            check(reason.equals(given), "a trigger waits as " + reason + ", for it is " + given);
+            check(reason.equals(given), "a trigger is queued as " + reason + ", but the reason is " + given);
         }
     }
 
@@ -83,7 +83,7 @@ final class TurnsStory {
 
     private void skip(String reason) throws Exception {
         String given = events.next("skipped").getString("reason");
-        check(reason.equals(given), "a trigger is skipped as " + reason + ", for it is " + given);
+        check(reason.equals(given), "a trigger is skipped as " + reason + ", but the reason is " + given);
     }
 
     private int nodes() {
@@ -92,7 +92,7 @@ final class TurnsStory {
 
     private static void check(boolean so, String what) {
         if (!so) {
-            throw new AssertionError("it is not so that " + what);
+            throw new AssertionError("expectation not met: " + what);
         }
     }
 }

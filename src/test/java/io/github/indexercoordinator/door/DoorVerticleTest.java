@@ -196,7 +196,7 @@ final class DoorVerticleTest {
     void whatItDoesNotKnowIsAnError() throws Exception {
         try (Program program = connect()) {
             assertEquals("error unknown indexer \"prise\"; did you mean \"price\"?", ask(program, "trigger 0 prise"));
-            assertTrue(ask(program, "trigger 600").contains("no indexer is named"));
+            assertTrue(ask(program, "trigger 600").contains("the trigger names no job"));
             assertTrue(ask(program, "trigger 600").startsWith("no "));
             assertEquals("error lock needs a number as its first argument", ask(program, "lock price"));
             assertEquals("error missing lock name; usage: lock SECONDS NAME...", ask(program, "lock 0"));

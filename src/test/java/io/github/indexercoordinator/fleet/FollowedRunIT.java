@@ -124,7 +124,7 @@ final class FollowedRunIT {
                                         + "  waiting for the lock of /media\n  -> .* release price --force\n.*"),
                 said::toString);
         assertEquals(0, type("logs", "price").get(30, TimeUnit.SECONDS));
-        assertTrue(said.toString().contains("it goes on, and has printed nothing for "), said::toString);
+        assertTrue(said.toString().contains("Still running, with no output for "), said::toString);
         command.exit(0);
         node.events().first("released", "price");
     }

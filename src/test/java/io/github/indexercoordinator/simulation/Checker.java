@@ -99,8 +99,9 @@ final class Checker {
                 common = true;
                 // A restart excuses nothing, unless an optional MySQL has granted the second run on its own.
                 long lossAt = grantedByMysql(second) ? server.forgotAt : server.flushedAt;
-                forgot |= !strict && tenures.since(first, server, lossAt);
-                jumped += tenures.since(first, server, server.jumpedAt) ? 1 : 0;
+                // A frozen node starts its command long after the grant, so either lock may be the one that was lost.
+                forgot |= !strict && Stream.of(first, second).anyMatch(run -> tenures.since(run, server, lossAt));
+                jumped += Stream.of(first, second).anyMatch(run -> tenures.since(run, server, server.jumpedAt)) ? 1 : 0;
             } else if ((tenures.holds(first, server) && !tenures.missed(second, server))
                     || (tenures.holds(second, server)
                             && !tenures.missed(first, server)

@@ -100,9 +100,9 @@ class EventBusTriggerVerticleTest {
         vertx.eventBus().consumer("indexer.silent.trigger", message -> {});
         vertx.eventBus().consumer("indexer.broken.trigger", message -> message.fail(1, "table on fire"));
 
-        assertTrue(error("absent").contains("does not take triggers on this node now"));
+        assertTrue(error("absent").contains("does not accept triggers on this node now"));
         assertTrue(error("silent").contains("has not decided within 200 ms"));
-        assertTrue(error("broken").contains("could not decide: table on fire"));
+        assertTrue(error("broken").contains("could not process the trigger: table on fire"));
     }
 
     private String error(String indexer) throws TimeoutException {

@@ -63,9 +63,9 @@ class TriggerParserTest {
         String idRule = "\"id\" must be 1 to 128 printable ASCII characters, not ";
         String indexerRule = "\"indexer\" must be a name or a list of names; it is ";
         return Stream.of(
-                Arguments.of("", Cause.EMPTY, "no indexer is named"),
-                Arguments.of(" ,\t, \n", Cause.EMPTY, "no indexer is named"),
-                Arguments.of("{\"indexer\":[]}", Cause.EMPTY, "no indexer is named"),
+                Arguments.of("", Cause.EMPTY, "the trigger names no job"),
+                Arguments.of(" ,\t, \n", Cause.EMPTY, "the trigger names no job"),
+                Arguments.of("{\"indexer\":[]}", Cause.EMPTY, "the trigger names no job"),
                 Arguments.of("prize", Cause.UNKNOWN_INDEXER, "unknown indexer \"prize\""),
                 Arguments.of(
                         "catalog_product_prise",
@@ -92,9 +92,10 @@ class TriggerParserTest {
                 Arguments.of(
                         "{\"indexer\":\"stock\",\"id\":\"" + "x".repeat(Limits.TRIGGER_ID_CHARACTERS + 1) + "\"}",
                         Cause.BAD_ID,
-                        "\"id\" has 129 characters; at most 128"),
-                Arguments.of("x".repeat(65_537), Cause.TOO_LARGE, "a message of size 65537; at most 65536"),
-                Arguments.of("x".repeat(8 << 20), Cause.TOO_LARGE, "a message of size 8388608; at most 65536"));
+                        "\"id\" has 129 characters; the limit is 128"),
+                Arguments.of("x".repeat(65_537), Cause.TOO_LARGE, "the message has 65537 bytes; the limit is 65536"),
+                Arguments.of(
+                        "x".repeat(8 << 20), Cause.TOO_LARGE, "the message has 8388608 bytes; the limit is 65536"));
     }
 
     @ParameterizedTest

@@ -33,7 +33,7 @@ public record RedisEvents(EventNames names, Consumer<JsonObject> hearer, Runnabl
 
     @Override
     public void lost(LinkFailure cause) {
-        LOG.debug("not hearing of other nodes' runs: {}", cause.getMessage());
+        LOG.debug("not receiving events from other nodes: {}", cause.getMessage());
     }
 
     @Override
@@ -49,6 +49,6 @@ public record RedisEvents(EventNames names, Consumer<JsonObject> hearer, Runnabl
 
     @Override
     public void oversized(String channel, int bytes) {
-        LOG.debug("{} bytes on {} are no event", bytes, channel);
+        LOG.debug("ignored an oversized message of {} bytes on {}", bytes, channel);
     }
 }

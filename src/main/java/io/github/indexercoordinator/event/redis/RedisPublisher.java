@@ -148,7 +148,7 @@ public final class RedisPublisher implements EventPublisher {
         }
         untaken.keep(event);
         if (catchingUp.compareAndSet(false, true)) {
-            LOG.warn("Redis does not take events; until it does at most 1,000 are kept: {}", cause.getMessage());
+            LOG.warn("cannot publish events to Redis; buffering up to 1,000: {}", cause.getMessage());
             later.accept(this::catchUp);
         }
     }
@@ -192,9 +192,9 @@ public final class RedisPublisher implements EventPublisher {
         long late = toldLate.getAndSet(0);
         long dropped = untaken.dropped();
         if (dropped > 0) {
-            LOG.warn("Redis takes events again: {} told late, {} older ones dropped", late, dropped);
+            LOG.warn("Redis accepts events again: {} published late, {} dropped", late, dropped);
         } else {
-            LOG.info("Redis takes events again: {} told late", late);
+            LOG.info("Redis accepts events again: {} published late", late);
         }
         // One may have been kept since the last was told, by somebody who saw us still at it.
         if (untaken.oldest().isPresent() && catchingUp.compareAndSet(false, true)) {
@@ -210,16 +210,14 @@ public final class RedisPublisher implements EventPublisher {
 
         void refused(Throwable cause) {
             if (missing.getAndIncrement() == 0) {
-                LOG.warn(
-                        "Redis refuses events; until it takes them they are missing from its history: {}",
-                        cause.getMessage());
+                LOG.warn("Redis rejects events, so they are missing from the history: {}", cause.getMessage());
             }
         }
 
         void accepted() {
             long refused = missing.getAndSet(0);
             if (refused > 0) {
-                LOG.info("Redis takes events again; {} are missing from its history", refused);
+                LOG.info("Redis accepts events again; {} missing from the history", refused);
             }
         }
     }

@@ -84,7 +84,7 @@ public final class RedisTriggerVerticle extends VerticleBase implements RedisSub
     @Override
     public void lost(LinkFailure cause) {
         LOG.warn(
-                "not listening for triggers on {} of {}: what is published there now is not heard here",
+                "not listening for triggers on {} of {}: this node misses triggers until it reconnects",
                 channel,
                 redis.title());
     }

@@ -154,7 +154,7 @@ class RedisPublisherTest {
         assertEquals(Collections.nCopies(1_000, "lock-won late"), told());
         assertEquals(List.of(Level.WARN, Level.WARN), levels());
         assertTrue(log.list.get(0).getFormattedMessage().contains("connection refused"));
-        assertTrue(log.list.get(1).getFormattedMessage().contains("1 older ones dropped"));
+        assertTrue(log.list.get(1).getFormattedMessage().contains("1 dropped"));
     }
 
     @Test

@@ -69,7 +69,10 @@ class RedisTriggerVerticleIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"8388608, a message of size 8388608; at most 65536", "65537, a message of size 65537; at most 65536"})
+    @CsvSource({
+        "8388608, the message has 8388608 bytes; the limit is 65536",
+        "65537, the message has 65537 bytes; the limit is 65536"
+    })
     void whatIsTooLargeIsRejectedAndTheNextIsHeard(int size, String error) throws Exception {
         listen();
 
