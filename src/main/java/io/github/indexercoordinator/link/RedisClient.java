@@ -22,6 +22,8 @@ final class RedisClient {
     static RedisOptions options(RedisAddress address, Duration readIdle) {
         RedisOptions client = new RedisOptions()
                 .setConnectionString(named(address))
+                // CLIENT SETINFO is not in the documented ACL, and each refusal would be added to the ACL log.
+                .setClientId(false)
                 .setMaxPoolSize(1)
                 .setMaxPoolWaiting(1)
                 .setPoolCleanerInterval(-1)

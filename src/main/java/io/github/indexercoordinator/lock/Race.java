@@ -545,6 +545,13 @@ public final class Race {
         return contest.heartbeat().plus(stores.slowest());
     }
 
+    /** Explains an outcome that is {@linkplain Outcome.Unanswered#forgotten forgotten}. */
+    public String recoveryReason() {
+        return stores.restartWait(contest.ttl())
+                .orElse(
+                        "a lock store has restarted or lost its data; new locks wait until current holders have renewed");
+    }
+
     private Copy read(LockStore store, View view) {
         Copy copy = memory.read(store, view.ledger());
         LedgerFault fault = copy.fault().orElse(null);

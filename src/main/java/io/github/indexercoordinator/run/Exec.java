@@ -186,8 +186,7 @@ public final class Exec implements Lease.Listener {
         Optional<String> reason = Optional.empty();
         if (outcome.forgotten()) {
             lastResponse = host.clock().now();
-            reason = Optional.of("a lock store has restarted or lost its data;"
-                    + " new locks must wait up to one TTL so that current holders can renew");
+            reason = Optional.of(race.recoveryReason());
         }
         Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.silence())));
         if (left.isZero()) {

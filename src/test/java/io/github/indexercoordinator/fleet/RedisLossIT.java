@@ -2,6 +2,7 @@ package io.github.indexercoordinator.fleet;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,10 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +74,21 @@ final class RedisLossIT {
         assertEquals("succeeded", holder.events().first("released", "price").getString("outcome"));
         aTriggerWorks("t-2");
         assertEquals(2, fleet.count("lock-won", "price"));
+    }
+
+    @Test
+    @Tag("slow")
+    void triggerAfterARestartIsQueuedForOneTtl() throws Exception {
+        Node node = fleet.start("web1", PATIENT);
+        redis.kill();
+        node.events().first("store-down", null);
+        Instant restart = Instant.now();
+        redis.start();
+        fleet.awaitListening();
+        assertThat(node.request("price", "t-1").getString("event")).isEqualTo("queued");
+        JsonObject won = node.events().first("lock-won", "price");
+        assertThat(won.getString("triggerId")).isEqualTo("t-1");
+        assertThat(won.getInstant("at")).isAfter(restart.plusSeconds(10));
     }
 
     @Test

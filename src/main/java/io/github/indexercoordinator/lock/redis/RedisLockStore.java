@@ -112,6 +112,7 @@ public final class RedisLockStore implements LockStore {
                     Long.toString(keys.keep().toMillis())));
         });
         return run(writes, used, arguments)
+                .onFailure(writes::verify)
                 .map(answer ->
                         answer != null && answer.size() == 2 ? done(answer, write) : view(answer, write.names()));
     }
