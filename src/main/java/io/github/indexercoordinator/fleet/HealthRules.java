@@ -21,6 +21,7 @@ public final class HealthRules {
             new DatabaseMismatchRule(),
             new ConfigMismatchRule(),
             new LedgerFaultRule(),
+            new RestoredRunRule(),
             new BlockedRule(),
             new InterruptedRule(),
             new FailingRule(),

@@ -31,6 +31,7 @@ import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.lock.memory.MemoryLockStore;
+import io.github.indexercoordinator.lock.mysql.DatabaseTaggingStore;
 import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import io.github.indexercoordinator.lock.mysql.MysqlNames;
 import io.github.indexercoordinator.lock.redis.RedisKeys;
@@ -107,7 +108,9 @@ public final class Servers {
             locks = new LockStores(members, members.size() / 2 + 1);
         } else {
             mysql.ifPresent(store -> members.add(new Member(
-                    migrating(store), configuration.mysql().orElseThrow().required(), mysqlTimeout())));
+                    migratingAndTagging(store),
+                    configuration.mysql().orElseThrow().required(),
+                    mysqlTimeout())));
             if (members.isEmpty()) {
                 members.add(new Member(memory(clock), true, Duration.ZERO));
                 health.responds(MemoryLockStore.NAME);
@@ -190,12 +193,14 @@ public final class Servers {
                 configuration.triggers().remember());
     }
 
-    private MigratingStore migrating(MysqlLockStore store) {
+    /** The migration must see a restored ledger as it is stored, or it would import the old columns again. */
+    private LockStore migratingAndTagging(MysqlLockStore store) {
         String table = configuration.mysql().orElseThrow().table();
-        return new MigratingStore(
+        LockStore migrating = new MigratingStore(
                 store,
                 new Format1Mysql(store.link(), table, configuration.lockKeys()),
                 configuration.triggers().remember());
+        return new DatabaseTaggingStore(migrating, store.link().address().database());
     }
 
     private RedisLink redisLink(
@@ -220,7 +225,8 @@ public final class Servers {
         redis.forEach(part -> stores.add(new RedisRecordStore(part.link(), eventNames(configuration).stream())));
         if (mysql.isPresent() && !addresses.redlock()) {
             String table = configuration.mysql().orElseThrow().table();
-            stores.add(new MysqlRecordStore(mysql.get().link(), table, configuration.lockKeys()));
+            stores.add(new MysqlRecordStore(
+                    mysql.get().link(), () -> health.silence(MysqlLockStore.NAME), table, configuration.lockKeys()));
         }
         return stores.isEmpty()
                 ? List.of(new MemoryRecordStore(() -> clock.now().toNanos() / 1000))

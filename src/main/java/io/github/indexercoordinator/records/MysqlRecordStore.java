@@ -14,13 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps records as ownerless rows of the lock table, so they need no further table or grant. A row is named like
- * {@code indexer_lock:#node:web1}, which no lock can be. {@code ledger} holds the text and {@code writes} the version.
- * Thread-safe.
+ * {@code indexer_lock:#node@shop:web1}, which no lock can be. The database's name in it hides the records of a restored
+ * dump. {@code ledger} holds the text and {@code writes} the version. Thread-safe.
  */
 public final class MysqlRecordStore implements RecordStore {
     private static final Logger LOG = LoggerFactory.getLogger(MysqlRecordStore.class);
@@ -39,11 +40,14 @@ public final class MysqlRecordStore implements RecordStore {
     private static final String DELETE = "DELETE FROM {table} WHERE name = ? AND expires_at <= {now}";
 
     private final MysqlLink link;
+    private final Supplier<Optional<String>> outage;
     private final String table;
     private final LockKeys keys;
 
-    public MysqlRecordStore(MysqlLink link, String table, LockKeys keys) {
+    /** @param outage why the server accepts no writes; empty while it does */
+    public MysqlRecordStore(MysqlLink link, Supplier<Optional<String>> outage, String table, LockKeys keys) {
         this.link = link;
+        this.outage = outage;
         this.table = table;
         this.keys = keys;
     }
@@ -53,7 +57,7 @@ public final class MysqlRecordStore implements RecordStore {
         String prefix = rowName(kind, "");
         // The semicolon follows the colon in ASCII, so this range holds exactly the names with the prefix.
         Tuple range = name.map(one -> Tuple.of(prefix + one, prefix + one))
-                .orElseGet(() -> Tuple.of(prefix, keys.of("#" + kind + ";")));
+                .orElseGet(() -> Tuple.of(prefix, kindPrefix(kind) + ";"));
         return run(SELECT, range).map(rows -> listing(rows, prefix));
     }
 
@@ -83,17 +87,17 @@ public final class MysqlRecordStore implements RecordStore {
 
     /** Deletes by primary key: a range would also lock the neighboring row, which a lease heartbeat may need. */
     private void purge(String row) {
-        run(DELETE, Tuple.of(row)).onFailure(cause -> LOG.debug("could not delete an expired record", cause));
+        change(DELETE, Tuple.of(row)).onFailure(cause -> LOG.debug("could not delete an expired record", cause));
     }
 
     @Override
     public Future<Boolean> write(String kind, Entry entry, long seenVersion) {
         String row = rowName(kind, entry.name());
         long ttl = entry.timeLeft().toMillis() * 1000;
-        return run(UPDATE, Tuple.of(entry.version(), entry.text(), ttl, row, seenVersion))
+        return change(UPDATE, Tuple.of(entry.version(), entry.text(), ttl, row, seenVersion))
                 .compose(updated -> updated.rowCount() > 0
                         ? Future.succeededFuture(updated)
-                        : run(INSERT, Tuple.of(entry.version(), entry.text(), ttl, row)))
+                        : change(INSERT, Tuple.of(entry.version(), entry.text(), ttl, row)))
                 .map(written -> written.rowCount() > 0)
                 .recover(cause -> cause instanceof LinkFailure failure && WRITE_CONFLICTS.contains(failure.code())
                         ? Future.succeededFuture(false)
@@ -101,7 +105,16 @@ public final class MysqlRecordStore implements RecordStore {
     }
 
     private String rowName(String kind, String name) {
-        return keys.of("#" + kind + ":" + name);
+        return kindPrefix(kind) + ":" + name;
+    }
+
+    private String kindPrefix(String kind) {
+        return keys.of("#" + kind + "@" + link.address().database());
+    }
+
+    /** Under a backup lock each write would wait a second, and delay the lock reads that share this session. */
+    private Future<RowSet<Row>> change(String template, Tuple values) {
+        return outage.get().map(Future::<RowSet<Row>>failedFuture).orElseGet(() -> run(template, values));
     }
 
     private Future<RowSet<Row>> run(String template, Tuple values) {

@@ -1,0 +1,37 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.json.JsonObject;
+import java.util.Objects;
+import java.util.Optional;
+
+/** What counts of a ledger that was copied from a different database: nothing that could start or pause a job. */
+public final class RestoredLedger {
+    private static final LedgerField<String> PENDING_IN = new LedgerField<>(
+            "restored",
+            database -> new JsonObject().put("database", database),
+            json -> Objects.requireNonNull(json.getString("database")));
+
+    private RestoredLedger() {}
+
+    /** Returns the text to use in place of one that was written in {@code database}. */
+    public static String neutralize(String text, String database) {
+        Copy copy = Copy.of(text);
+        if (copy.newerFormat()) {
+            return text;
+        }
+        Ledger copied = copy.ledger();
+        // Without its run, a copied lease would look like an external lock, and triggers would be skipped, not queued.
+        Ledger kept = copied.last().info().endedAt() == 0 ? Ledger.NONE.held(copied.last()) : Ledger.NONE;
+        if (copied.owed() || Retry.outstanding(copied).isPresent()) {
+            kept = kept.with(PENDING_IN, copied.fence(), database);
+        }
+        return LedgerText.write(kept, UnknownFields.NONE);
+    }
+
+    /** The database whose pending run was not started here. Empty once the job has been triggered here. */
+    public static Optional<String> pendingIn(Ledger ledger) {
+        return ledger.get(PENDING_IN)
+                .filter(origin -> ledger.wanted() == 0 || (!ledger.owed() && ledger.fence() < origin.fence()))
+                .map(LedgerField.Tagged::value);
+    }
+}
