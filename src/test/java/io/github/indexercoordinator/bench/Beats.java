@@ -14,6 +14,7 @@ final class Beats {
     private long count;
     private long late;
     private long latest;
+    private long lost;
 
     Beats(long intervalMillis) {
         this.intervalMillis = intervalMillis;
@@ -24,6 +25,7 @@ final class Beats {
         switch (event.getString("event")) {
             case "lock-won" -> last.put(event.getString("indexer"), now);
             case "heartbeat" -> beat(event.getString("indexer"), now);
+            case "lock-lost" -> lost++;
             default -> {}
         }
     }
@@ -34,6 +36,10 @@ final class Beats {
         count++;
         latest = Math.max(latest, lateness);
         late += lateness > LATE_MILLIS ? 1 : 0;
+    }
+
+    synchronized long lost() {
+        return lost;
     }
 
     synchronized long count() {

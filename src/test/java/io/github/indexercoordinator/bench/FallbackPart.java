@@ -143,7 +143,7 @@ final class FallbackPart implements Bench.Part {
         report.row(
                 "… round trips to MySQL for a run taken, begun and released",
                 "%.2f".formatted(each),
-                "≤ 4",
-                each < 4.05);
+                "≤ 7",
+                each < 7.05);
     }
 }

@@ -73,6 +73,7 @@ public final class ManyNode {
             TimeUnit.SECONDS.sleep(HOLD_SECONDS);
         }
         result.put("beats", beats.count()).put("late", beats.late()).put("latestMs", beats.latest());
+        result.put("lost", beats.lost());
         result.put("heapBytes", heap());
         result.put("stoppedAfterMs", millis(() -> vertx.undeploy(deployment).await(30, TimeUnit.SECONDS)));
         LogSetup.close();

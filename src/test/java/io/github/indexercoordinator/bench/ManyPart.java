@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.bench;
 
+import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.Site;
+import io.github.indexercoordinator.testing.SqlProxy;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,32 @@ final class ManyPart implements Bench.Part {
                 "< %d MB".formatted(HEAP_GOAL_MB),
                 heap < HEAP_GOAL_MB);
         report.row("… all released after a stop", result.getLong("stoppedAfterMs") + " ms");
+        measureOnMysql(site, report);
+    }
+
+    /** MySQL alone, so that no renewal in Redis can hide a late one. */
+    private static void measureOnMysql(Site site, Report report) throws Exception {
+        try (MariadbProcess mariadb = new MariadbProcess().start();
+                SqlProxy proxy = new SqlProxy(mariadb.port())) {
+            String stores = "redis: { topology: none }\nmysql: { uri: \"%s\" }"
+                    .formatted(MariadbProcess.uri(proxy.port(), "shop"));
+            String settings = settings(site, "error").replaceFirst("redis: .*", stores);
+            JsonObject result =
+                    result(Files.writeString(site.folder().resolve("many-mysql.yaml"), settings), ManyNode.QUIET);
+            report.row(
+                    "%d leases in MySQL alone, through a proxy without pipelining: heartbeats".formatted(HELD),
+                    "%d, of which %d more than a second late; the latest by %d ms; %d leases lost"
+                            .formatted(
+                                    result.getLong("beats"),
+                                    result.getLong("late"),
+                                    result.getLong("latestMs"),
+                                    result.getLong("lost")),
+                    "none late or lost",
+                    result.getLong("beats") >= HELD
+                            && result.getLong("late") == 0
+                            && result.getLong("lost") == 0
+                            && proxy.pipelined() == 0);
+        }
     }
 
     static String settings(Site site, String logLevel) {

@@ -72,6 +72,7 @@ final class Faults {
                     mariadb.freeze();
                     return mariadb::thaw;
                 }),
+                new Kind("MySQL locked for a backup", () -> "mysql", target -> lockForBackup()),
                 new Kind("MySQL sessions killed", () -> "mysql", target -> once(this::killSessions)));
     }
 
@@ -218,6 +219,18 @@ final class Faults {
         try (RespConnection connection = new RespConnection(redis(target).port())) {
             connection.ask(command);
         }
+    }
+
+    /** The lock lasts until its session is closed. */
+    private Step lockForBackup() throws Exception {
+        MysqlProbe backup = rig.probe();
+        try {
+            backup.tell("FLUSH TABLES WITH READ LOCK");
+        } catch (Exception notLocked) {
+            backup.close();
+            throw notLocked;
+        }
+        return backup::close;
     }
 
     private void killSessions() throws Exception {
