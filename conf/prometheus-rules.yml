@@ -1,27 +1,45 @@
-# Alerts for Prometheus; its rule_files names this file. Numbers that depend on a shop are marked: adapt them.
+# Prometheus alert rules. List this file under rule_files, and adjust the marked thresholds to your jobs.
 groups:
   - name: indexer-coordinator
     rules:
-      - alert: IndexerLockLost
-        # A counter that was not there before has no increase: so the second half.
-        expr: >-
-          sum by (indexer, cause) (increase(indexer_lock_lost_total[15m])) > 0
-          or (sum by (indexer, cause) (indexer_lock_lost_total) unless sum by (indexer, cause) (indexer_lock_lost_total offset 15m))
+      - alert: IndexerNoNodes
+        # Dead nodes export no metrics, so no other rule can fire. The second half allows for a different job name.
+        expr: absent(up{job="indexer-coordinator"} == 1) and absent(indexer_store_up)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No indexer-coordinator node can be scraped"
+          description: "On each server: systemctl status indexer-coordinator"
+
+      - alert: IndexerProblem
+        # The problems that status lists. The delay covers a rolling reload. The excluded kinds have faster alerts.
+        expr: max by (kind) (indexer_problems{kind!~"node-gone|store-down"}) > 0
+        for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.indexer }} lost its lock in mid-run ({{ $labels.cause }})"
-          description: "The run was ended and is repeated. Look at the lock stores, and at who took it: indexer-coordinator status {{ $labels.indexer }}"
+          summary: "Open problems of kind {{ $labels.kind }}: {{ $value }}"
+          description: "For causes and remedies: indexer-coordinator status"
+
+      - alert: IndexerLockLost
+        # increase() misses a counter's first value, so the second line finds series that are new on any node.
+        expr: >-
+          sum by (indexer, cause) (increase(indexer_lock_lost_total[15m])) > 0
+          or sum by (indexer, cause) (indexer_lock_lost_total unless indexer_lock_lost_total offset 15m)
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.indexer }} lost its lock during a run ({{ $labels.cause }})"
+          description: "The run was stopped. Check the lock stores, then run: indexer-coordinator status {{ $labels.indexer }}"
 
       - alert: IndexerFailing
-        # It failed within the last hour, and has not succeeded for an hour.
+        # The job failed within the last hour, and has not succeeded for an hour.
         expr: >-
           (sum by (indexer) (increase(indexer_run_seconds_count{outcome=~"failed|timed-out"}[1h])) > 0
-          or (sum by (indexer) (indexer_run_seconds_count{outcome=~"failed|timed-out"}) unless sum by (indexer) (indexer_run_seconds_count{outcome=~"failed|timed-out"} offset 1h)))
+          or sum by (indexer) (indexer_run_seconds_count{outcome=~"failed|timed-out"} unless indexer_run_seconds_count{outcome=~"failed|timed-out"} offset 1h))
           unless max by (indexer) (indexer_last_success_timestamp_seconds) > time() - 3600
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.indexer }} fails"
-          description: "Why: indexer-coordinator logs {{ $labels.indexer }}, on any server"
+          summary: "{{ $labels.indexer }} is failing"
+          description: "Read its output: indexer-coordinator logs {{ $labels.indexer }}"
 
       - alert: IndexerNodeGone
         expr: max(indexer_nodes_gone) > 0
@@ -29,27 +47,27 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Nodes that are gone: {{ $value }}"
-          description: "Which, and since when: indexer-coordinator status"
+          description: "For their names: indexer-coordinator status"
 
       - alert: IndexerGivenUp
         expr: >-
           sum by (indexer) (increase(indexer_lock_skipped_total{reason="given-up"}[1h])) > 0
-          or (sum by (indexer) (indexer_lock_skipped_total{reason="given-up"}) unless sum by (indexer) (indexer_lock_skipped_total{reason="given-up"} offset 1h))
+          or sum by (indexer) (indexer_lock_skipped_total{reason="given-up"} unless indexer_lock_skipped_total{reason="given-up"} offset 1h)
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.indexer }} was given up: each node that ran it died"
-          description: "Find out what it does to its nodes (memory?), then trigger it again."
+          summary: "{{ $labels.indexer }} was abandoned after its node died"
+          description: "Check whether the job exhausts the server's memory, then trigger it again."
 
       - alert: IndexerStoreDown
         expr: indexer_store_up == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} gets no answer from {{ $labels.store }}"
-          description: "See 'When a lock store fails' in docs/operations.md."
+          summary: "{{ $labels.instance }} cannot reach {{ $labels.store }}"
+          description: "Check the store and the network: indexer-coordinator doctor"
 
       - alert: IndexerRunOverdue
-        # Three times as long as usual, and longer than half an hour: adapt.
+        # Adjust: three times the usual duration, and at least 30 minutes.
         expr: >-
           max by (indexer) (indexer_lock_held_seconds) > 1800
           and max by (indexer) (indexer_lock_held_seconds)
@@ -58,19 +76,19 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.indexer }} has run for {{ $value | humanizeDuration }}, three times as long as usual"
-          description: "What it prints: indexer-coordinator status {{ $labels.indexer }}. To end it: indexer-coordinator release {{ $labels.indexer }} --force"
+          description: "Read its output: indexer-coordinator status {{ $labels.indexer }}. To stop it: indexer-coordinator release {{ $labels.indexer }} --force"
 
       - alert: IndexerNoSuccess
-        # A day: adapt to the slowest schedule.
+        # Adjust: one day. It must exceed your longest schedule interval.
         expr: time() - max by (indexer) (indexer_last_success_timestamp_seconds) > 86400
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.indexer }} has not succeeded for {{ $value | humanizeDuration }}"
-          description: "Why not: indexer-coordinator contention {{ $labels.indexer }}"
+          description: "For the cause: indexer-coordinator contention {{ $labels.indexer }}"
 
       - alert: IndexerNeverSucceeded
-        # Where no node knows of a success there is no moment to count from.
+        # Without a first success, IndexerNoSuccess has no timestamp to compare.
         expr: >-
           sum by (indexer) (indexer_run_seconds_count) > 0
           unless max by (indexer) (indexer_last_success_timestamp_seconds)
@@ -78,10 +96,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.indexer }} has run {{ $value }} times, and never succeeded"
-          description: "Why: indexer-coordinator logs {{ $labels.indexer }}, on any server"
+          description: "Read its output: indexer-coordinator logs {{ $labels.indexer }}"
 
       - alert: IndexerContentionRising
-        # Twice as many as at this hour yesterday, and more than twenty in an hour: adapt.
+        # Adjust: twice as many as at this hour yesterday, and more than 20 per hour.
         expr: >-
           sum by (indexer) (increase(indexer_lock_skipped_total{reason="held"}[1h])) > 20
           and sum by (indexer) (increase(indexer_lock_skipped_total{reason="held"}[1h]))
@@ -90,7 +108,7 @@ groups:
         labels: { severity: info }
         annotations:
           summary: "{{ $labels.indexer }} is skipped twice as often as yesterday"
-          description: "What to change: indexer-coordinator contention {{ $labels.indexer }}"
+          description: "For recommendations: indexer-coordinator contention {{ $labels.indexer }}"
 
       - alert: IndexerHeartbeatLate
         expr: sum by (indexer, instance) (increase(indexer_lock_heartbeat_late_total[15m])) > 0

@@ -16,21 +16,21 @@ tests:
       - { series: 'indexer_nodes_gone{instance="web1"}', values: '0x10 1x50' }
     alert_rule_test:
       - { eval_time: 10m, alertname: IndexerNodeGone, exp_alerts: [] }
-      - { eval_time: 15m, alertname: IndexerNodeGone, exp_alerts: [{ exp_labels: { severity: critical }, exp_annotations: { summary: "Nodes that are gone: 1", description: "Which, and since when: indexer-coordinator status" } }] }
-      - { eval_time: 25m, alertname: IndexerLockLost, exp_alerts: [{ exp_labels: { severity: warning, indexer: price, cause: taken }, exp_annotations: { summary: "price lost its lock in mid-run (taken)", description: "The run was ended and is repeated. Look at the lock stores, and at who took it: indexer-coordinator status price" } }] }
+      - { eval_time: 15m, alertname: IndexerNodeGone, exp_alerts: [{ exp_labels: { severity: critical }, exp_annotations: { summary: "Nodes that are gone: 1", description: "For their names: indexer-coordinator status" } }] }
+      - { eval_time: 25m, alertname: IndexerLockLost, exp_alerts: [{ exp_labels: { severity: warning, indexer: price, cause: taken }, exp_annotations: { summary: "price lost its lock during a run (taken)", description: "The run was stopped. Check the lock stores, then run: indexer-coordinator status price" } }] }
       - { eval_time: 19m, alertname: IndexerLockLost, exp_alerts: [] }
-      - { eval_time: 25m, alertname: IndexerStoreDown, exp_alerts: [{ exp_labels: { severity: critical, store: redis, instance: web1 }, exp_annotations: { summary: "web1 gets no answer from redis", description: "See 'When a lock store fails' in docs/operations.md." } }] }
+      - { eval_time: 25m, alertname: IndexerStoreDown, exp_alerts: [{ exp_labels: { severity: critical, store: redis, instance: web1 }, exp_annotations: { summary: "web1 cannot reach redis", description: "Check the store and the network: indexer-coordinator doctor" } }] }
       - { eval_time: 9m, alertname: IndexerStoreDown, exp_alerts: [] }
       - { eval_time: 29m, alertname: IndexerRunOverdue, exp_alerts: [] }
-      - { eval_time: 40m, alertname: IndexerRunOverdue, exp_alerts: [{ exp_labels: { severity: warning, indexer: price }, exp_annotations: { summary: "price has run for 40m 0s, three times as long as usual", description: "What it prints: indexer-coordinator status price. To end it: indexer-coordinator release price --force" } }] }
-      - { eval_time: 10m, alertname: IndexerNoSuccess, exp_alerts: [{ exp_labels: { severity: warning, indexer: price }, exp_annotations: { summary: "price has not succeeded for 1d 1h 10m 0s", description: "Why not: indexer-coordinator contention price" } }] }
+      - { eval_time: 40m, alertname: IndexerRunOverdue, exp_alerts: [{ exp_labels: { severity: warning, indexer: price }, exp_annotations: { summary: "price has run for 40m 0s, three times as long as usual", description: "Read its output: indexer-coordinator status price. To stop it: indexer-coordinator release price --force" } }] }
+      - { eval_time: 10m, alertname: IndexerNoSuccess, exp_alerts: [{ exp_labels: { severity: warning, indexer: price }, exp_annotations: { summary: "price has not succeeded for 1d 1h 10m 0s", description: "For the cause: indexer-coordinator contention price" } }] }
       - { eval_time: 20m, alertname: IndexerNeverSucceeded, exp_alerts: [] }
-      - { eval_time: 40m, alertname: IndexerNeverSucceeded, exp_alerts: [{ exp_labels: { severity: warning, indexer: stock }, exp_annotations: { summary: "stock has run 2 times, and never succeeded", description: "Why: indexer-coordinator logs stock, on any server" } }] }
+      - { eval_time: 40m, alertname: IndexerNeverSucceeded, exp_alerts: [{ exp_labels: { severity: warning, indexer: stock }, exp_annotations: { summary: "stock has run 2 times, and never succeeded", description: "Read its output: indexer-coordinator logs stock" } }] }
       - { eval_time: 15m, alertname: IndexerHeartbeatLate, exp_alerts: [] }
       - { eval_time: 25m, alertname: IndexerHeartbeatLate, exp_alerts: [{ exp_labels: { severity: warning, indexer: price, instance: web1 }, exp_annotations: { summary: "web1 renews the lock of price late", description: "The node is overloaded or was frozen, or the lock store is slow (indexer_lock_heartbeat_seconds_max)." } }] }
       - { eval_time: 9m, alertname: IndexerFailing, exp_alerts: [] }
-      - { eval_time: 15m, alertname: IndexerFailing, exp_alerts: [{ exp_labels: { severity: warning, indexer: stock }, exp_annotations: { summary: "stock fails", description: "Why: indexer-coordinator logs stock, on any server" } }] }
-      - { eval_time: 25m, alertname: IndexerGivenUp, exp_alerts: [{ exp_labels: { severity: critical, indexer: price }, exp_annotations: { summary: "price was given up: each node that ran it died", description: "Find out what it does to its nodes (memory?), then trigger it again." } }] }
+      - { eval_time: 15m, alertname: IndexerFailing, exp_alerts: [{ exp_labels: { severity: warning, indexer: stock }, exp_annotations: { summary: "stock is failing", description: "Read its output: indexer-coordinator logs stock" } }] }
+      - { eval_time: 25m, alertname: IndexerGivenUp, exp_alerts: [{ exp_labels: { severity: critical, indexer: price }, exp_annotations: { summary: "price was abandoned after its node died", description: "Check whether the job exhausts the server's memory, then trigger it again." } }] }
   - interval: 5m
     name: contention that rises, beside some that stays
     input_series:
@@ -38,4 +38,46 @@ tests:
       - { series: 'indexer_lock_skipped_total{indexer="stock",reason="held",instance="web1"}', values: '0+3x340' }
     alert_rule_test:
       - { eval_time: 25h, alertname: IndexerContentionRising, exp_alerts: [] }
-      - { eval_time: 27h, alertname: IndexerContentionRising, exp_alerts: [{ exp_labels: { severity: info, indexer: price }, exp_annotations: { summary: "price is skipped twice as often as yesterday", description: "What to change: indexer-coordinator contention price" } }] }
+      - { eval_time: 27h, alertname: IndexerContentionRising, exp_alerts: [{ exp_labels: { severity: info, indexer: price }, exp_annotations: { summary: "price is skipped twice as often as yesterday", description: "For recommendations: indexer-coordinator contention price" } }] }
+  - interval: 1m
+    name: the first incident on a second node fires
+    input_series:
+      - { series: 'indexer_lock_lost_total{cause="taken",indexer="price",instance="web1"}', values: '1x200' }
+      - { series: 'indexer_lock_lost_total{cause="taken",indexer="price",instance="web2"}', values: '_x150 1x50' }
+      - { series: 'indexer_lock_skipped_total{reason="given-up",indexer="price",instance="web1"}', values: '1x200' }
+      - { series: 'indexer_lock_skipped_total{reason="given-up",indexer="price",instance="web2"}', values: '_x150 1x50' }
+      - { series: 'indexer_run_seconds_count{outcome="failed",indexer="price",instance="web1"}', values: '1x200' }
+      - { series: 'indexer_run_seconds_count{outcome="failed",indexer="price",instance="web2"}', values: '_x150 1x50' }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"IndexerLockLost|IndexerGivenUp|IndexerFailing",alertstate="firing"}) or vector(0)
+        eval_time: 145m
+        exp_samples: [{ labels: '{}', value: 0 }]
+      - expr: count(ALERTS{alertname=~"IndexerLockLost|IndexerGivenUp|IndexerFailing",alertstate="firing"}) or vector(0)
+        eval_time: 155m
+        exp_samples: [{ labels: '{}', value: 3 }]
+  - interval: 1m
+    name: the death of the last node fires
+    input_series:
+      - { series: 'up{job="indexer-coordinator",instance="web1"}', values: '1x10 0x30' }
+      - { series: 'up{job="indexer-coordinator",instance="web2"}', values: '1x20 0x20' }
+      - { series: 'indexer_store_up{store="redis",instance="web2"}', values: '1x20 stale' }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="IndexerNoNodes",alertstate="firing"}) or vector(0)
+        eval_time: 19m
+        exp_samples: [{ labels: '{}', value: 0 }]
+      - expr: count(ALERTS{alertname="IndexerNoNodes",alertstate="firing"}) or vector(0)
+        eval_time: 25m
+        exp_samples: [{ labels: '{}', value: 1 }]
+  - interval: 1m
+    name: a lasting problem fires once for the fleet, and a rolling reload does not
+    input_series:
+      - { series: 'indexer_problems{kind="config-mismatch",instance="web1"}', values: '1x5 0x30' }
+      - { series: 'indexer_problems{kind="overdue",instance="web1"}', values: '0x10 1x30' }
+      - { series: 'indexer_problems{kind="overdue",instance="web2"}', values: '0x10 1x30' }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="IndexerProblem",alertstate="firing"}) or vector(0)
+        eval_time: 5m
+        exp_samples: [{ labels: '{}', value: 0 }]
+      - expr: count(ALERTS{alertname="IndexerProblem",alertstate="firing"}) or vector(0)
+        eval_time: 25m
+        exp_samples: [{ labels: '{}', value: 1 }]
