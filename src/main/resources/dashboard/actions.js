@@ -1,7 +1,7 @@
 /* Trigger, pause, resume, release: asks first where it matters, and for the token where the node wants it. */
 import { byId, el } from "./dom.js";
 import * as ask from "./api.js";
-import { revoked, revokedBy } from "./words.js";
+import { revoked } from "./words.js";
 import { toast } from "./say.js";
 import { left } from "./times.js";
 import { leaseLeft } from "./state.js";
@@ -24,13 +24,17 @@ export class Actions {
   }
 
   #trigger(id) {
-    return this.#do(() => ask.trigger(id), id, `Asked for a run of ${id}. ${this.model.indexers.get(id)?.lock?.paused ? "It is paused: nothing starts until it is resumed." : "What becomes of it shows here at once."}`);
+    const { lock, whenBusy } = this.model.indexers.get(id);
+    let effect = "Its command runs once, on one node.";
+    if (lock?.paused) effect = "The job is paused, so the trigger will be skipped.";
+    else if (lock?.held) effect = `The job is locked, so the trigger may be ${whenBusy === "queue" ? "queued" : "skipped"}.`;
+    form(`Run ${id} now?`, effect, [], "Trigger", () => this.#do(() => ask.trigger(id), id, `Sent a trigger for ${id}.`));
   }
 
   #pause(id) {
     const length = el("select", {}, ...PAUSES.map(([text, minutes]) => el("option", { value: minutes, selected: minutes === 60, text })));
-    const reason = el("input", { maxlength: 200, placeholder: "deploy, for others to read", autocomplete: "off" });
-    form(`Pause ${id}`, "No node starts it until then; a present run goes on.",
+    const reason = el("input", { maxlength: 200, placeholder: "for example: deployment", autocomplete: "off" });
+    form(`Pause ${id}`, "No new run starts during the pause. A run in progress continues.",
       [field("For", length), field("Reason", reason)], "Pause",
       () => this.#do(() => ask.pause(id, Number(length.value) * 60000, reason.value), id, `${id} is paused.`));
   }
@@ -38,9 +42,9 @@ export class Actions {
   #release(id) {
     const now = el("input", { type: "checkbox" });
     const running = this.model.indexers.get(id)?.lock?.holder;
-    form(running ? `End the run of ${id} on ${running}?` : `Release the lock of ${id}?`,
+    form(running ? `Stop the run of ${id} on ${running}?` : `Release the lock of ${id}?`,
       whatBecomes(this.model.indexers.get(id)),
-      [el("label", { class: "check" }, now, " free at once, without waiting for the end of the old lease (only if it is surely dead)")], running ? "End it" : "Release",
+      [el("label", { class: "check" }, now, " Free the lock immediately. If the holder is still running, two runs may overlap.")], running ? "Stop" : "Release",
       () => this.#do(() => ask.release(id, now.checked), id, (answer) => released(id, answer)), "danger");
   }
 
@@ -48,8 +52,8 @@ export class Actions {
   askToken(then = null, wrong = false) {
     const input = el("input", { type: "password", autocomplete: "off", spellcheck: "false", "aria-invalid": wrong });
     input.value = token.get();
-    form("The node's token", "Pausing, releasing and reading outputs need it. It is http.token of the configuration. Where none is set, the server has it in /var/lib/indexer-coordinator/http-token, or, of a node that a user has started, in ~/.local/state/indexer-coordinator/http-token. This page keeps it until it is loaded anew.",
-      [wrong ? el("p", { class: "error", role: "alert", text: `This is not the token of ${this.model.node || "this node"}.` }) : null, field("Token", input)], "Use it", async () => {
+    form("Enter the node's token", "Pausing, stopping and viewing output require the token. It is http.token in the configuration or, by default, the contents of /var/lib/indexer-coordinator/http-token (~/.local/state/indexer-coordinator/http-token for a node started by hand). This page keeps it until you reload.",
+      [wrong ? el("p", { class: "error", role: "alert", text: `This is not the token of ${this.model.node || "this node"}.` }) : null, field("Token", input)], "Continue", async () => {
         token.set(input.value.trim());
         if (await ask.trusted().catch(() => true)) await then?.();
         else this.askToken(then, true);
@@ -71,15 +75,16 @@ export class Actions {
 function whatBecomes(indexer) {
   const lock = indexer?.lock;
   const rest = indexer ? leaseLeft(indexer) : null;
-  const free = rest === null ? "The lock is free when the old lease is over, not at once." : `The lock is free when the old lease is over, in ${left(rest)} at the latest, not at once.`;
-  if (revoked(lock?.holderOwner)) return `${revokedBy(lock.holderOwner)} has taken it away already. ${free}`;
-  return (lock?.holder ? `${lock.holder} is told to end its run, and nobody repeats it. ` : "Whoever holds it is told nothing: be sure that it is gone. ") + free;
+  const free = rest === null ? "The lock is free when its lease expires." : `The lock is free when its lease expires, in at most ${left(rest)}.`;
+  if (revoked(lock?.holderOwner)) return `The lock has already been revoked. ${free}`;
+  if (lock?.holder) return `${lock.holder} stops the run at its next heartbeat, without a retry. ${free}`;
+  return "The lock is deleted without notifying its holder. Make sure that the program has exited.";
 }
 
 function released(id, answer) {
   if (answer?.free) return `The lock of ${id} is free.`;
   const rest = Number.isFinite(answer?.remainingMs) ? `, in ${left(answer.remainingMs)}` : "";
-  return `The lock of ${id} has been taken away${answer?.by ? ` by ${answer.by}` : ""}; it is free when the old lease is over${rest}.`;
+  return `The lock of ${id} was revoked${answer?.by ? ` by ${answer.by}` : ""}; it is free when its lease expires${rest}.`;
 }
 
 const field = (name, input) => el("label", { class: "field stacked" }, el("span", { text: name }), input);

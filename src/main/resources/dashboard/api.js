@@ -12,7 +12,7 @@ export class ApiError extends Error {
 export async function api(path, { method = "GET", body } = {}) {
   const headers = body ? { "Content-Type": "application/json" } : {};
   const answer = await token.fetch(path, { method, headers, body: body && JSON.stringify(body), cache: "no-store", signal: AbortSignal.timeout(15000) })
-    .catch((failure) => { throw new ApiError(0, failure.name === "TimeoutError" ? "no response within 15 s" : "the node cannot be reached"); });
+    .catch((failure) => { throw new ApiError(0, failure.name === "TimeoutError" ? "no response within 15 s" : "the node is unreachable"); });
   if (!answer.ok) throw new ApiError(answer.status, await detail(answer));
   return answer.json();
 }
@@ -25,9 +25,8 @@ async function detail(answer) {
 const query = (parameters) => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== null && value !== undefined && value !== "")).toString();
 
 export const overview = () => api("/api/overview");
+export const status = () => api("/api/status");
 export const locks = () => api("/api/locks");
-export const here = () => api("/api/indexers");
-export const indexer = (id) => api(`/api/indexers/${encodeURIComponent(id)}`);
 export const contention = (id) => api(`/api/contention?${query({ indexer: id })}`);
 export const output = (run) => api(`/api/runs/${encodeURIComponent(run.runId)}/output?${query({ indexer: run.indexer, after: 0 })}`);
 /** Whether the node takes the token for its own: it asks everybody else for one. */

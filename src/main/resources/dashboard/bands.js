@@ -18,7 +18,7 @@ export function drawBands(plot, bands, model, [from, to], chosen, looked) {
   const boxes = bands.flatMap((band) => [drawRule(ctx, plot, band, Y, inks), ...band.runs.map((run) => drawRun(ctx, band, run, X, Y, inks, now, run === chosen))]).filter(Boolean);
   drawTakeovers(ctx, boxes, inks);
   if (model.now() < to) drawMoment(ctx, plot, X(model.now()), "now", inks.text);
-  if (looked !== null && looked >= from && looked <= to) drawMoment(ctx, plot, X(looked), "the moment looked at", inks.running);
+  if (looked !== null && looked >= from && looked <= to) drawMoment(ctx, plot, X(looked), "selected time", inks.running);
   ctx.restore();
   return boxes;
 }

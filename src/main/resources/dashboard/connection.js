@@ -23,18 +23,18 @@ export class Connection {
   tick() {
     const lost = this.#state === "lost" || this.#state === "token";
     mark(byId("connection"), "data-state", this.#state === "token" ? "lost" : this.#state);
-    say(byId("connection"), { live: "live", connecting: "connecting…", lost: "not connected", token: "needs the token" }[this.#state]);
-    say(byId("seen-from"), this.model.node ? `seen from ${this.model.node}` : "");
+    say(byId("connection"), { live: "live", connecting: "connecting…", lost: "not connected", token: "token required" }[this.#state]);
+    say(byId("seen-from"), this.model.node ? `on ${this.model.node}` : "");
     document.body.classList.toggle("is-stale", lost);
     byId("stale").hidden = !lost;
     if (!lost) return;
     say(byId("stale-why"), this.#words());
-    say(byId("stale-next"), this.#detail.retryAt ? ` Trying again in ${left(this.#detail.retryAt - Date.now())}.` : "");
+    say(byId("stale-next"), this.#detail.retryAt ? ` Retrying in ${left(this.#detail.retryAt - Date.now())}.` : "");
   }
 
   #words() {
-    if (this.#state === "token") return "This node listens beyond its own host and wants its token before it shows anything: use “Token…”.";
-    const since = this.#lostAt ? `What you see is from ${moment(this.#lostAt)}. ` : "";
+    if (this.#state === "token") return "This node requires its token. Click “Token…” to enter it.";
+    const since = this.#lostAt ? `Last updated at ${moment(this.#lostAt)}. ` : "";
     return `${since}No connection to the node: ${this.#detail.why ?? "trying again"}.`;
   }
 }

@@ -1,12 +1,12 @@
 /* Everything of one indexer in a dialog: who holds it, is it alive, what it says, who waits, why it was skipped, and what to change. */
 import { el, say } from "./dom.js";
 import * as ask from "./api.js";
-import { verdictList } from "./advice.js";
+import { isAdvice, verdictList } from "./advice.js";
 import { durations, skipBars } from "./charts.js";
 import { runsTable } from "./runstable.js";
-import { intoRun, leaseLeft, renewedAgo, skipsToday, state, stateWords, waiters, wrong } from "./state.js";
+import { intoRun, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
 import { judged } from "./judge.js";
-import { revoked, revokedBy, whySkipped } from "./words.js";
+import { revoked, whySkipped } from "./words.js";
 import { ago, at, left, length, local, moment, whole } from "./times.js";
 
 export class Details {
@@ -19,18 +19,18 @@ export class Details {
     this.title = id;
     this.why = el("p", { class: "why" });
     this.facts = el("dl", { class: "facts" });
-    this.advice = el("div", {}, el("p", { class: "muted", text: "…" }));
-    this.runs = el("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Its last runs" });
+    this.remedy = el("p", { class: "sub" });
+    this.advice = el("section", { hidden: true });
+    this.runs = el("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Last runs" });
     const button = (name, text, style) => el("button", { type: "button", class: style, onclick: () => act(name, id), text });
     this.pause = button("pause", "Pause…", "quiet");
     this.release = button("release", "", "quiet");
-    this.parts = [this.why, output.node,
-      el("div", { class: "dialog-actions" }, button("trigger", "Trigger", ""), this.pause, this.release),
+    this.parts = [this.why, this.remedy, output.node,
+      el("div", { class: "dialog-actions" }, button("trigger", "Trigger…", "quiet"), this.pause, this.release),
       this.facts, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
-      el("section", {}, el("h3", { text: "What to change" }), this.advice), this.#drawCharts()];
+      this.advice, this.#drawCharts()];
     this.draw();
     this.#verdicts();
-    this.#extras();
   }
 
   /** Draws what may have changed. */
@@ -38,13 +38,15 @@ export class Details {
     const indexer = this.model.indexers.get(this.id);
     this.tick();
     this.runs.replaceChildren(runsTable(indexer.runs, this.model.now()));
-    this.release.textContent = indexer.lock?.holder ? "End the run…" : "Release lock…";
+    this.release.textContent = indexer.lock?.holder ? "Stop the run…" : "Release lock…";
+    this.release.hidden = !indexer.lock?.held;
     this.pause.textContent = indexer.lock?.paused ? "Resume" : "Pause…";
   }
 
   tick() {
     const indexer = this.model.indexers.get(this.id);
-    say(this.why, wrong(indexer));
+    say(this.why, problemLines(indexer));
+    say(this.remedy, indexer.problems.map((problem) => problem.remedy).join(" · "));
     const facts = this.#facts(indexer);
     const key = JSON.stringify(facts);
     if (this.facts.dataset.key === key) return;
@@ -58,21 +60,23 @@ export class Details {
     const [badge, sub] = stateWords(indexer, this.model, now);
     return [
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
-      ...(lock?.held ? [["Who holds it", holder(lock)], ["Alive", alive(indexer, now)]] : []),
-      ...(intoRun(indexer, now) !== null ? [["How far", progress(indexer, now)]] : []),
+      ["Command", lock?.command ?? "hidden until you enter the token"],
+      ...(lock?.lastRun ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
+      ...(lock?.held ? [["Lock holder", holder(lock)], ["Lease", alive(indexer, now)]] : []),
+      ...(intoRun(indexer, now) !== null ? [["Progress", progress(indexer, now)]] : []),
       ...this.#waits(indexer),
-      ["Skips in 24 h", indexer.lastSkip ? `${skipsToday(indexer)}, the last ${moment(at(indexer.lastSkip.at))}: ${indexer.lastSkip.node} did not run it, for ${whySkipped(judged(indexer.lastSkip, this.model))}.` : "none"],
-      ...(indexer.usualMs ? [["Usual length", `${length(indexer.usualMs)} (the median of its last good runs)`]] : []),
+      ["Skips in 24 h", indexer.lastSkip ? `${skipsToday(indexer)}, last at ${moment(at(indexer.lastSkip.at))} on ${indexer.lastSkip.node}: ${whySkipped(judged(indexer.lastSkip, this.model))}.` : "none"],
+      ...(indexer.usualMs ? [["Usual duration", `${length(indexer.usualMs)} (median of recent successful runs)`]] : []),
       ["Settings", `ttl ${length(indexer.ttlMs)}, heartbeat ${length(indexer.heartbeatMs)}, minInterval ${length(indexer.minIntervalMs)}, when busy: ${indexer.whenBusy}${indexer.groups.length ? `, group ${indexer.groups.join(", ")}` : ""}`],
       ...extras(indexer),
     ];
   }
 
   #waits(indexer) {
-    const own = indexer.lock?.waiting || indexer.queued.length ? [`a run of its own${indexer.lock?.waiting?.since ? `, since ${moment(at(indexer.lock.waiting.since))}` : ""}`] : [];
+    const own = indexer.lock?.waiting || indexer.queued.length ? [`another run of this job${indexer.lock?.waiting?.since ? `, since ${moment(at(indexer.lock.waiting.since))}` : ""}`] : [];
     const others = waiters(indexer, this.model).map((other) => other.id);
     const all = [...own, ...others].join("; ");
-    return all ? [["Who waits", all]] : [];
+    return all ? [["Waiting", all]] : [];
   }
 
   #drawCharts() {
@@ -85,15 +89,9 @@ export class Details {
   async #verdicts() {
     const answer = await ask.contention(this.id).catch((failure) => ({ failure }));
     const verdicts = answer.indexers?.find((each) => each.indexer === this.id)?.verdicts;
-    this.advice.replaceChildren(verdicts ? verdictList(verdicts) : el("p", { class: "muted", text: `Not known: ${answer.failure?.message ?? "no answer"}` }));
-  }
-
-  /** What only the node's own word on an indexer has. */
-  async #extras() {
-    const answer = await ask.indexer(this.id).catch(() => null);
-    const indexer = this.model.indexers.get(this.id);
-    if (answer) indexer.here = { ...indexer.here, ...answer };
-    this.tick();
+    const advice = (verdicts ?? []).filter(isAdvice);
+    this.advice.hidden = advice.length === 0;
+    this.advice.replaceChildren(el("h3", { text: "Recommendations" }), verdictList(advice));
   }
 
   close() {
@@ -102,31 +100,31 @@ export class Details {
 }
 
 function holder(lock) {
-  if (revoked(lock.holderOwner)) return `nobody: ${revokedBy(lock.holderOwner)} took the lock away; it is free when the old lease is over`;
-  return lock.holder ? `${lock.holder} (${lock.holderOwner})` : `no node: ${lock.holderOwner}`;
+  if (revoked(lock.holderOwner)) return "none: the lock was revoked and is free when its lease expires";
+  return lock.holder ? `${lock.holder} (${lock.holderOwner})` : `an external program: ${lock.holderOwner}`;
 }
 
 function alive(indexer, now) {
   const rest = leaseLeft(indexer, now);
-  if (indexer.lock.unanswered) return "yes, it is a run of this node; how much of its lease is left is not known, for no lock store responds";
-  if (rest === null) return "cannot be told: this lock has no end";
-  if (state(indexer, now) === "revoked") return `nobody renews it any more; ${left(rest)} left of the old lease`;
+  if (indexer.lock.unanswered) return "unknown, because all lock stores are down";
+  if (rest === null) return "no expiry";
+  if (state(indexer) === "revoked") return `revoked; expires in ${left(rest)}`;
   const renewed = ago(renewedAgo(indexer, now));
-  if (state(indexer, now) === "silent") return `no sign of life: the lease was renewed ${renewed}; ${left(rest)} left of it, then another node takes over`;
-  return `${indexer.lock.holder ? "yes" : "cannot be told"}, the lease was renewed ${renewed}; ${left(rest)} left of it`;
+  if (state(indexer) === "silent") return `last renewed ${renewed}; another node can take over in ${left(rest)}`;
+  return `${indexer.lock.holder ? `renewed ${renewed}; ` : ""}expires in ${left(rest)}`;
 }
 
 function progress(indexer, now) {
   const into = intoRun(indexer, now);
-  if (!indexer.usualMs) return `${whole(into)} so far`;
+  if (!indexer.usualMs || into > indexer.usualMs) return `${whole(into)} so far`;
   const share = Math.round((into / indexer.usualMs) * 100);
-  return `${whole(into)} so far, ${share} % of its usual length${share > 200 ? ": far longer than usual" : ""}`;
+  return `${whole(into)} so far, ${share} % of its usual duration`;
 }
 
-const EXTRAS = { backlog: "Backlog", backlogFaults: "Its views", reindexes: "Reindexes also", nextScheduledAt: "Next scheduled" };
+const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", reindexes: "Reindexes", nextScheduledAt: "Next scheduled" };
 
 function extras(indexer) {
-  const all = { ...indexer.lock, ...indexer.here };
+  const all = { ...indexer.lock };
   if (String(all.reindexes) === indexer.id) delete all.reindexes;
   return Object.entries(EXTRAS).filter(([field]) => all[field] !== null && all[field] !== undefined && String(all[field]) !== "")
     .map(([field, name]) => [name, field.endsWith("At") ? moment(at(all[field])) : local(Array.isArray(all[field]) ? all[field].join(", ") : all[field])]);

@@ -1,4 +1,5 @@
 /* Builds elements. Text from outside only ever becomes text: nothing here, or anywhere, parses markup. */
+import { printable } from "./printable.js";
 
 const SVG = "http://www.w3.org/2000/svg";
 
@@ -16,17 +17,19 @@ export function svg(tag, set = {}, ...children) {
 function filled(node, set, children) {
   for (const [name, value] of Object.entries(set)) {
     if (value === null || value === undefined || value === false) continue;
-    if (name === "text") node.textContent = value;
+    if (name === "text") node.textContent = printable(value);
     else if (name.startsWith("on")) node.addEventListener(name.slice(2), value);
     else node.setAttribute(name, value === true ? "" : value);
   }
-  node.append(...children.filter((child) => child !== null && child !== undefined));
+  const present = children.filter((child) => child !== null && child !== undefined);
+  node.append(...present.map((child) => (typeof child === "string" ? printable(child) : child)));
   return node;
 }
 
 /** Sets text only where it differs, so that nothing is laid out in vain. */
 export function say(node, text) {
-  if (node.textContent !== text) node.textContent = text;
+  const shown = printable(text);
+  if (node.textContent !== shown) node.textContent = shown;
 }
 
 export function mark(node, name, value) {

@@ -1,7 +1,7 @@
 /* The list of indexers, what goes on first and the rest folded; redraws rows that changed, and ticks those that can be seen. */
 import { byId, say } from "./dom.js";
 import { Row } from "./row.js";
-import { failures, rank, state, wrong } from "./state.js";
+import { has, rank, state } from "./state.js";
 
 const AT_LEAST = 12;
 const names = new Intl.Collator();
@@ -29,7 +29,7 @@ export class Indexers {
   }
 
   tick() {
-    for (const row of this.#rows.values()) if (row.visible) row.tick(this.model.indexers.get(row.id), this.model);
+    for (const row of this.#rows.values()) if (row.visible && this.model.indexers.has(row.id)) row.tick(this.model.indexers.get(row.id), this.model);
   }
 
   /** Puts the rows in order, and leaves out what does not fit, or does nothing. */
@@ -38,11 +38,11 @@ export class Indexers {
     const words = byId("filter").value.trim().toLowerCase();
     const ranks = new Map([...this.model.indexers.values()].map((indexer) => [indexer, rank(indexer)]));
     const fitting = [...ranks.keys()].filter((indexer) => text(indexer).includes(words)).sort((a, b) => ranks.get(a) - ranks.get(b) || names.compare(a.id, b.id));
-    const busy = fitting.filter((indexer) => wrong(indexer) || state(indexer) !== "idle").length;
+    const busy = fitting.filter((indexer) => indexer.problems.length || state(indexer) !== "idle").length;
     const chosen = this.#whole || words ? fitting : fitting.slice(0, Math.max(AT_LEAST, busy));
     byId("filter").hidden = this.model.indexers.size <= AT_LEAST;
     byId("more").hidden = chosen.length === fitting.length;
-    say(byId("more"), `Show ${fitting.length - chosen.length} more, which are idle`);
+    say(byId("more"), `Show all ${fitting.length} jobs`);
     byId("no-rows").hidden = fitting.length > 0 || this.model.indexers.size === 0;
     const order = chosen.map((indexer) => indexer.id).join("\n");
     if (order === this.#order) return;
@@ -56,8 +56,9 @@ export class Indexers {
     const all = [...this.model.indexers.values()];
     const count = (what, fits) => [all.filter(fits).length, what];
     const is = (...states) => (indexer) => states.includes(state(indexer));
-    const counts = [count("failing", failures), count("running", is("running", "foreign", "silent")), count("waiting", is("waiting")), count("paused", is("paused"))];
-    say(byId("counts"), `${all.length}${counts.filter(([number]) => number).map(([number, what]) => `, ${number} ${what}`).join("")}`);
+    const counts = [...["failing", "hung", "overdue"].map((kind) => count(kind, (indexer) => has(indexer, kind))),
+      count("running", is("running", "foreign", "silent")), count("waiting", is("waiting")), count("paused", is("paused"))];
+    say(byId("counts"), `${all.length} total${counts.filter(([number]) => number).map(([number, what]) => ` · ${number} ${what}`).join("")}`);
   }
 
   #row(indexer) {

@@ -2,7 +2,7 @@
 import { byId, el, say } from "./dom.js";
 import * as ask from "./api.js";
 import { Actions } from "./actions.js";
-import { attention, takeVerdicts } from "./advice.js";
+import { drawAdvice, takeVerdicts } from "./advice.js";
 import { Connection } from "./connection.js";
 import { Details } from "./details.js";
 import { Feed } from "./feed.js";
@@ -12,6 +12,7 @@ import { Model } from "./model.js";
 import { Output } from "./output.js";
 import { Past } from "./past.js";
 import { RunDetails } from "./rundetails.js";
+import { drawProblems } from "./problems.js";
 import { programs } from "./programs.js";
 import { drawRunsTable } from "./runstable.js";
 import { announce, toast } from "./say.js";
@@ -21,8 +22,8 @@ import { EventStream } from "./stream.js";
 import { Timeline } from "./timeline.js";
 import { forInput } from "./times.js";
 
-const LOCKS_EVERY_MS = 4000;
-const HERE_EVERY_MS = 12000;
+const STATUS_EVERY_MS = 4000;
+const LOCKS_EVERY_MS = 12000;
 const RELOAD_EVERY_MS = 5 * 60000;
 const DRAW_AFTER_MS = 250;
 const PICTURES_EVERY_MS = 2000;
@@ -41,6 +42,7 @@ const changed = new Set();
 let waiting = []; // events that came before what they change was loaded
 let loaded = false;
 let drawing = 0;
+let refreshing = 0;
 let picturesAt = 0;
 let shown = null; // what the dialog shows: of an indexer, or of a run
 
@@ -51,16 +53,18 @@ async function load() {
   try {
     const [overview, , recent] = await Promise.all([ask.overview(), loadRuns(...timeline.range()), ask.history({ limit: 60, skips: true })]);
     model.overview(overview);
+    if (shown && !model.indexers.has(shown.indexer)) dialog.close();
     model.past(recent.events);
     model.events = recent.events;
-    model.locks(await ask.locks());
+    const [status, locks] = await Promise.all([ask.status(), ask.locks()]);
+    model.status(status);
+    model.locks(locks);
     loaded = true;
     const known = new Set(recent.events.map((event) => JSON.stringify(event)));
     for (const event of waiting) if (!known.has(JSON.stringify(event))) model.event(event);
     drawAll();
     if (!shown) open();
     loadVerdicts();
-    lookHere();
   } catch (failure) {
     if (failure.status !== 401) setTimeout(load, 3000);
   }
@@ -75,21 +79,22 @@ async function loadRuns(from, to) {
 async function loadVerdicts() {
   const answer = await ask.contention().catch(() => null);
   takeVerdicts(model, answer);
-  attention(model);
+  drawAdvice(model);
 }
 
 async function look() {
   if (document.hidden || !loaded) return;
-  const answer = await ask.locks().catch(() => null);
+  const answer = await ask.status().catch(() => null);
   if (!answer) return;
-  for (const id of model.locks(answer)) changed.add(id);
+  if (model.isOutdatedBy(answer)) return load();
+  for (const id of model.status(answer)) changed.add(id);
   later();
 }
 
-async function lookHere() {
+async function loadLocks() {
   if (document.hidden || !loaded) return;
-  const answer = await ask.here().catch(() => null);
-  if (answer) model.here(answer);
+  const answer = await ask.locks().catch(() => null);
+  if (answer) model.locks(answer);
   later();
 }
 
@@ -101,8 +106,14 @@ function heard(event) {
   model.event(event);
   feed.add(event);
   announce(event);
+  if (event.event === "released" ? event.outcome !== "succeeded" : event.event.startsWith("store-")) refreshSoon();
   if (event.indexer) changed.add(event.indexer);
   later();
+}
+
+/** Fetches the status early, once for a burst of events. */
+function refreshSoon() {
+  refreshing ||= setTimeout(() => look().finally(() => (refreshing = 0)), DRAW_AFTER_MS);
 }
 
 /** Shows what the page's address names: an indexer, or a run. */
@@ -110,11 +121,11 @@ async function open() {
   const [id, runId] = addressed(location.hash);
   shut();
   if (!id) return dialog.close();
-  if (!model.indexers.has(id)) return toast(`${model.node} knows no indexer ${id}.`);
+  if (!model.indexers.has(id)) return toast(`${id} is not configured on ${model.node}.`);
   if (runId && !model.runs.has(runId)) model.past((await ask.history({ indexer: id }).catch(() => ({ events: [] }))).events);
   const run = model.runs.get(runId);
-  if (runId && !run) return toast(`Nothing is known any more of run ${runId}.`);
-  const output = new Output(run ?? model.indexers.get(id).runs[0], (then) => actions.askToken(then));
+  if (runId && !run) return toast(`Run ${runId} is not in this node's history.`);
+  const output = new Output(run ?? model.indexers.get(id).runs[0], model, (then) => actions.askToken(then));
   shown = { indexer: id, output, view: run ? new RunDetails(model, run, output) : new Details(model, id, output, act) };
   dialog.replaceChildren(
     el("div", { class: "dialog-head" }, el("h2", { id: "details-title", text: shown.view.title }), el("button", { type: "button", class: "quiet", onclick: () => dialog.close(), text: "Close" })),
@@ -143,7 +154,7 @@ function draw() {
   servers(model);
   stores(model);
   programs(model);
-  attention(model);
+  drawProblems(model);
   if (Date.now() - picturesAt > PICTURES_EVERY_MS) drawPictures();
 }
 
@@ -160,7 +171,7 @@ function drawAll() {
   indexers.arrange();
   draw();
   drawPictures();
-  say(byId("foot"), model.partial.length ? `Not all of the last 24 hours is known: ${model.partial.join("; ")}. ` : "");
+  say(byId("foot"), model.partial.length ? `The history is incomplete: ${model.partial.join("; ")}. ` : "");
   document.body.dataset.ready = "true";
 }
 
@@ -171,7 +182,6 @@ function tick() {
   shown?.view.tick();
   if (Date.now() - picturesAt > 2 * PICTURES_EVERY_MS) {
     servers(model);
-    attention(model);
     drawPictures();
   }
 }
@@ -190,8 +200,8 @@ dialog.addEventListener("close", () => {
   if (addressed(location.hash)[0]) history.replaceState(null, "", location.pathname);
 });
 setInterval(tick, 1000);
-setInterval(look, LOCKS_EVERY_MS);
-setInterval(lookHere, HERE_EVERY_MS);
+setInterval(look, STATUS_EVERY_MS);
+setInterval(loadLocks, LOCKS_EVERY_MS);
 setInterval(() => !document.hidden && loaded && load(), RELOAD_EVERY_MS);
 document.addEventListener("visibilitychange", look);
 stream.run();

@@ -28,6 +28,6 @@ function stripWords(runs) {
   if (!runs.length) return "no runs";
   const counts = {};
   for (const run of runs) counts[kind(run)] = (counts[kind(run)] ?? 0) + 1;
-  const names = { succeeded: "succeeded", failed: "failed", cut: "cut short", running: "running" };
-  return `last ${runs.length} runs: ${Object.entries(counts).map(([sort, count]) => `${count} ${names[sort]}`).join(", ")}`;
+  const names = { succeeded: "succeeded", failed: "failed", cut: "interrupted", running: "running" };
+  return `recent runs: ${Object.entries(counts).map(([sort, count]) => `${count} ${names[sort]}`).join(", ")}`;
 }

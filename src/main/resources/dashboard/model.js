@@ -1,6 +1,6 @@
 /* What the page knows. Filled from the overview, then from events; nothing here touches the document. */
 import { at } from "./times.js";
-import { closeFollowed, fold, usual } from "./runs.js";
+import { closeFollowed, fold, foldStored } from "./runs.js";
 
 const MOST_RUNS = 6000;
 const MOST_EVENTS = 200;
@@ -19,8 +19,10 @@ export class Model {
   node = "";
   skew = 0;
   programs = []; // who holds locks that are no indexers'
-  servers = []; // {node, goneSince}; empty: nobody can tell
-  warnings = []; // what is wrong with the whole fleet
+  servers = []; // {node, version, goneSince}; empty if unknown
+  problems = [];
+  sharesOutput = false; // whether Redis makes the output of other nodes available
+  configuration = ""; // the node's hash
   partial = []; // why not all of the last 24 hours is known
   hoursFrom = 0;
   since = 0;
@@ -36,31 +38,49 @@ export class Model {
     this.node = answer.node;
     this.partial = answer.partial;
     this.hoursFrom = at(answer.hoursFrom);
+    const before = this.indexers;
+    this.indexers = new Map();
     for (const each of answer.indexers) {
-      const known = this.indexers.get(each.indexer) ?? { lock: null, heardAt: 0, queued: [], runs: [] };
+      const known = before.get(each.indexer) ?? { lock: null, heardAt: 0, queued: [], runs: [], problems: [] };
       this.indexers.set(each.indexer, { ...known, ...each, id: each.indexer, moved: 0 });
     }
     this.past(answer.indexers.flatMap((each) => each.events));
   }
 
-  locks(answer, receivedAt = Date.now()) {
-    this.skew = at(answer.at) - receivedAt;
+  locks(answer) {
     for (const store of answer.stores) this.stores.set(store.store, store);
-    this.servers = answer.nodes;
-    this.warnings = answer.warnings;
-    this.programs = answer.programs;
     for (const group of answer.groups ?? []) this.groups.set(group.group, group);
-    const changed = [];
-    for (const lock of answer.locks) {
+    this.programs = answer.programs;
+  }
+
+  /** Whether a status shows that the node has reloaded its jobs. */
+  isOutdatedBy(status) {
+    return status.configuration !== this.configuration || status.indexers.length !== this.indexers.size;
+  }
+
+  /** Applies the node's status, and returns the names of the jobs to redraw. */
+  status(answer, receivedAt = Date.now()) {
+    this.configuration = answer.configuration;
+    this.problems = answer.problems;
+    this.sharesOutput = answer.stores.some((store) => store.up && store.store.startsWith("redis"));
+    const gone = Object.entries(answer.gone ?? {}).map(([node, goneSince]) => ({ node, goneSince }));
+    this.servers = [...gone, ...(answer.nodes ?? [])];
+    const problems = Map.groupBy(answer.problems, (problem) => problem.subject);
+    for (const lock of answer.indexers) {
       const indexer = this.indexers.get(lock.indexer);
+      if (!indexer) continue;
+      indexer.problems = problems.get(indexer.id) ?? [];
+      indexer.usualMs = lock.usualMs;
       const lookedAt = receivedAt - (lock.ageMs ?? 0);
-      // A look from before the last event would undo what that told.
-      if (!indexer || lookedAt < indexer.heardAt) continue;
+      // A read from before the last event would undo that event.
+      if (indexer.lock && lookedAt < indexer.heardAt) continue;
       indexer.lock = { ...this.#own(lock), lookedAt };
       if (lock.held === false && !lock.waiting) indexer.queued = [];
-      changed.push(lock.indexer);
+      foldStored(this.runs, lock, indexer.runs);
     }
-    return changed;
+    this.#forget();
+    this.#strips();
+    return this.indexers.keys();
   }
 
   /** When no store answers, this node still knows of the runs of its own, and this page of those before. */
@@ -69,13 +89,6 @@ export class Model {
     const lock = { lastRun: this.indexers.get(silent.indexer).lock?.lastRun, ...silent };
     const run = [...this.runs.values()].find((each) => each.indexer === lock.indexer && each.node === this.node && !each.outcome && !each.end);
     return run ? { ...lock, held: true, unanswered: true, holder: this.node, holderOwner: run.runId, remainingMs: null, intoRunMs: this.now() - run.start - (lock.ageMs ?? 0) } : lock;
-  }
-
-  here(answer) {
-    for (const each of answer.indexers) {
-      const indexer = this.indexers.get(each.indexer);
-      if (indexer) indexer.here = each;
-    }
   }
 
   /** Takes in events of the past, the newest first. */
@@ -94,7 +107,6 @@ export class Model {
     const runs = Map.groupBy([...this.runs.values()].sort((a, b) => b.start - a.start), (run) => run.indexer);
     for (const indexer of this.indexers.values()) {
       indexer.runs = (runs.get(indexer.id) ?? []).slice(0, STRIP);
-      indexer.usualMs = usual(indexer.runs);
     }
   }
 
@@ -117,7 +129,7 @@ export class Model {
     indexer.heardAt = Date.now();
     switch (event.event) {
       case "lock-won":
-        indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, unanswered: false };
+        indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, unanswered: false, alive: true, stopping: false };
         indexer.queued = [];
         this.#strip(indexer, run);
         break;
@@ -139,7 +151,6 @@ export class Model {
 
   #strip(indexer, run) {
     if (run && !indexer.runs.includes(run)) indexer.runs = [run, ...indexer.runs].slice(0, STRIP);
-    indexer.usualMs = usual(indexer.runs) ?? indexer.usualMs;
   }
 
   #skip(indexer, event) {

@@ -11,16 +11,22 @@ export class Output {
   #closed = false;
 
   /** `run`: null where there was none; `askToken(then)`: asks the user for the token */
-  constructor(run, askToken) {
+  constructor(run, model, askToken) {
+    this.model = model;
     this.run = run;
     this.askToken = askToken;
     this.box = el("div");
-    this.node = el("section", {}, el("h3", { text: run ? `Output of the run of ${moment(run.start)} on ${run.node}` : "Output" }), this.box);
+    this.node = el("section", {}, el("h3", { text: run ? `Output of the run started at ${moment(run.start)} on ${run.node}` : "Output" }), this.box);
     this.load();
   }
 
   async load() {
-    if (!this.run) return this.#say("It has not run in the last 24 hours.");
+    if (!this.run) return this.#say("No run is recorded.");
+    const { node, indexer, runId, source } = this.run;
+    if (source === "exec") return this.#say("This run used exec, which keeps no output.");
+    if (!this.model.sharesOutput && node !== this.model.node) {
+      return this.#say(`The output is on ${node}. Run there: indexer-coordinator logs ${indexer} --run=${runId}`);
+    }
     if (!token.get()) return this.#locked();
     const ended = Boolean(this.run.outcome);
     try {
@@ -33,17 +39,17 @@ export class Output {
   }
 
   #show({ text, silentMs }) {
-    if (text === undefined) return this.#say("Its output is not kept: that of failed runs is for 7 days, that of others until their node restarts.");
+    if (text === undefined) return this.#say("Output unavailable. Redis keeps it for 7 days for failed runs; otherwise it is kept until the node restarts.");
     if (!this.text) this.box.replaceChildren(this.silence = el("p", { class: "muted" }), this.text = el("pre", { class: "output mono", tabindex: 0, role: "region", "aria-label": "Output" }));
     this.silence.hidden = Boolean(this.run.outcome) || !(silentMs >= 60000);
-    say(this.silence, `It has printed nothing for ${whole(silentMs)}.`);
+    say(this.silence, `No output for ${whole(silentMs)}.`);
     const atEnd = this.text.scrollTop + this.text.clientHeight >= this.text.scrollHeight - 4;
-    say(this.text, text || "It has printed nothing.");
+    say(this.text, text || "No output.");
     if (atEnd) this.text.scrollTop = this.text.scrollHeight;
   }
 
   #locked() {
-    this.box.replaceChildren(el("button", { type: "button", class: "quiet output-locked", onclick: () => this.askToken(() => this.load()), text: "Show it (needs the node's token)" }));
+    this.box.replaceChildren(el("button", { type: "button", class: "quiet output-locked", onclick: () => this.askToken(() => this.load()), text: "Show output (requires the token)" }));
   }
 
   #say(text) {

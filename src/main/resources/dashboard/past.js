@@ -35,9 +35,9 @@ export class Past {
 
   async look(id, time) {
     const answer = byId("past-answer");
-    const unasked = !Number.isFinite(time) ? "Give a date and a time." : time > this.model.now() ? "That time is still to come: nothing is known of it." : null;
+    const unasked = !Number.isFinite(time) ? "Enter a date and a time." : time > this.model.now() ? "That time is in the future." : null;
     if (unasked) return answer.replaceChildren(el("p", { class: "lead", text: unasked }));
-    answer.replaceChildren(el("p", { class: "muted", text: "Looking…" }));
+    answer.replaceChildren(el("p", { class: "muted", text: "Loading…" }));
     try {
       const [runs, events, before] = await Promise.all([
         ask.history({ indexer: id, since: iso(time - DAY_MS), until: iso(time + AROUND_MS), limit: id ? 200 : 1000 }),
@@ -60,38 +60,38 @@ export class Past {
     const skips = around.events.filter((event) => event.event === "skipped");
     const lead = then.length
       ? then.slice(0, 20).map((run) => el("p", { class: "lead", text: heldThen(run, time) }))
-      : !known ? [el("p", { class: "lead", text: `Nothing is known of ${moment(time)}: the known history begins later.` })]
-      : [el("p", { class: "lead", text: `At ${moment(time)} ${id ? `nobody was running ${id}` : "nothing was running"}${lastBefore(runs, time)}.` })];
+      : !known ? [el("p", { class: "lead", text: `The history does not reach back to ${moment(time)}.` })]
+      : [el("p", { class: "lead", text: `At ${moment(time)} ${id ? `no run of ${id} is recorded` : "no run is recorded"}${lastBefore(runs, time)}.` })];
     const nearest = skips.length ? skips.reduce((best, each) => (Math.abs(at(each.at) - time) < Math.abs(at(best.at) - time) ? each : best)) : null;
     const revoked = around.events.filter((event) => event.event === "lock-revoked").slice(0, 3)
       .map((event) => el("p", { class: "lead", text: `${line(event).slice(1).join("")}, at ${moment(at(event.at))}.` }));
     return [
       ...lead,
       ...revoked,
-      el("h3", { text: nearest ? "Skipped" : "Nothing was skipped within 15 minutes of it." }),
+      el("h3", { text: nearest ? "Skipped" : "No skipped triggers within 15 minutes." }),
       ...(nearest ? [el("p", { class: "lead", "data-skip": nearest.reason, text: `${nearest.node} skipped ${nearest.indexer} at ${moment(at(nearest.at))}: ${whySkipped(judged(nearest, this.model))}.` })] : []),
-      el("details", { open: around.events.length <= 12 }, el("summary", { text: `All ${around.events.length} events within 15 minutes of it` }),
+      el("details", { open: around.events.length <= 12 }, el("summary", { text: `Events within 15 minutes (${around.events.length})` }),
         el("ol", { class: "moments" }, ...eventItems(around.events, this.model))),
-      around.complete ? null : el("p", { class: "muted", text: "Not all of the history could be read: these are the newest events of that time, or only what this node remembers." }),
+      around.complete ? null : el("p", { class: "muted", text: "The history is incomplete: it is truncated, or contains only this node's events." }),
     ].filter(Boolean);
   }
 }
 
 function heldThen(run, time) {
   if (run.outcome === "abandoned") return lostThen(run, time);
-  const end = run.outcome ? `; it ended ${moment(run.end)}, ${outcome(run)}` : "; it still runs, or nobody told its end";
+  const end = run.outcome ? `; it ended ${moment(run.end)}, ${outcome(run)}` : "; no result is recorded yet";
   return `At ${moment(time)} ${run.node} was running ${run.indexer}, ${length(time - run.start)} in, started ${moment(run.start)} (${whyStarted(run)})${end}.`;
 }
 
 function lostThen(run, time) {
   const renewed = lastRenewed(run);
   const held = renewed !== null && renewed < time
-    ? `the lease of ${run.node}, silent since about ${moment(renewed)}, kept others from ${run.indexer}; nobody was known to run it`
-    : `${run.node} held ${run.indexer} (its node was lost${renewed === null ? "" : ` about ${moment(renewed)}`})`;
-  return `At ${moment(time)} ${held}. Its run had started ${moment(run.start)} (${whyStarted(run)}) and was never ended; the next began ${moment(run.end)}.`;
+    ? `the lease of ${run.node}, last renewed at about ${moment(renewed)}, blocked ${run.indexer}`
+    : `${run.node} held ${run.indexer} (that node died${renewed === null ? "" : ` about ${moment(renewed)}`})`;
+  return `At ${moment(time)} ${held}. Its run had started ${moment(run.start)} (${whyStarted(run)}) and never finished; the next started ${moment(run.end)}.`;
 }
 
 function lastBefore(runs, time) {
   const before = [...runs.values()].filter((run) => run.start <= time).sort((a, b) => b.start - a.start)[0];
-  return before ? `; the last run before it, of ${before.indexer} on ${before.node}, ${before.end ? `ended ${moment(before.end)}, ${outcome(before)}` : "has no end that was told"}` : "";
+  return before ? `; the last run before it, of ${before.indexer} on ${before.node}, ${before.end ? `ended ${moment(before.end)}, ${outcome(before)}` : "has no recorded result"}` : "";
 }

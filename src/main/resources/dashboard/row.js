@@ -1,7 +1,7 @@
 /* One indexer's row. Rebuilds only the parts whose content has changed; what moves touches two texts and a bar. */
 import { el, mark, say } from "./dom.js";
 import { jobLink } from "./links.js";
-import { intoRun, state, stateWords, wrong } from "./state.js";
+import { has, intoRun, problemLines, state, stateWords } from "./state.js";
 import { strip } from "./marks.js";
 import { at, length, minute, whole } from "./times.js";
 
@@ -22,7 +22,7 @@ export class Row {
     this.usual = el("div", { class: "sub" });
     this.pauseButton = el("button", { type: "button", class: "quiet", onclick: () => act("pause", this.id) });
     this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id },
-      cell("name", "Indexer",
+      cell("name", "Job",
         jobLink(indexer.id, { class: "name" }),
         el("div", { class: "sub", text: indexer.groups.length ? `group ${indexer.groups.join(", ")}` : "" })),
       cell("state", "State", this.badge, this.sub, this.why),
@@ -46,13 +46,13 @@ export class Row {
   /** What moves by itself. */
   tick(indexer, model) {
     const now = Date.now();
-    const present = state(indexer, now);
+    const present = state(indexer);
     mark(this.node, "data-state", present);
     mark(this.badge, "data-state", present);
     const [badge, sub] = stateWords(indexer, model, now);
     say(this.badge, badge);
     say(this.sub, [sub, ...plans(indexer)].filter(Boolean).join(" · "));
-    say(this.why, wrong(indexer, now));
+    say(this.why, problemLines(indexer));
     this.#progress(indexer, now);
   }
 
@@ -60,10 +60,10 @@ export class Row {
     const into = intoRun(indexer, now);
     const usual = indexer.usualMs;
     if (into === null) say(this.progress, "–");
-    else if (!usual) say(this.progress, `${whole(into)} so far`);
+    else if (!usual || into > usual) say(this.progress, `${whole(into)} so far`);
     else say(this.progress, `${whole(into)} · ${Math.round((into / usual) * 100)} %`);
-    this.progressBar.show(into === null || !usual ? null : into / usual, into > 2 * usual ? "bad" : into > 1.25 * usual ? "late" : "",
-      `progress of ${indexer.id} against its usual length`, usual ? `${length(into ?? 0)} of about ${length(usual)}` : "");
+    this.progressBar.show(into === null || !usual ? null : into / usual, has(indexer, "hung") ? "bad" : "",
+      `progress of ${indexer.id} relative to its usual duration`, usual ? `${length(into ?? 0)} of about ${length(usual)}` : "");
   }
 
   #once(part, key, draw) {
@@ -92,7 +92,7 @@ function show(track, fill, share, tone, label, words) {
 }
 
 function plans(indexer) {
-  const count = indexer.here?.backlog ?? indexer.lock?.backlog;
-  const next = at(indexer.here?.nextScheduledAt ?? indexer.lock?.nextScheduledAt);
+  const count = indexer.lock?.backlog;
+  const next = at(indexer.lock?.nextScheduledAt);
   return [Number.isFinite(count) && `backlog ${count}`, Number.isFinite(next) && `next ${minute(next)}`];
 }

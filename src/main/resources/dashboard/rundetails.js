@@ -13,7 +13,7 @@ export class RunDetails {
     this.title = `${run.indexer} on ${run.node}, ${moment(run.start)}`;
     this.facts = el("dl", { class: "facts" });
     this.events = el("ol", { class: "moments" });
-    this.parts = [this.facts, output.node, el("section", {}, el("h3", { text: "What happened meanwhile" }), this.events)];
+    this.parts = [this.facts, output.node, el("section", {}, el("h3", { text: "Events during the run" }), this.events)];
     this.draw();
   }
 
@@ -24,7 +24,7 @@ export class RunDetails {
 
   tick() {
     const { run, model } = this;
-    const facts = [["Indexer", jobLink(run.indexer)], ["Server", run.node], ["Began", `${moment(run.start)} (${whyStarted(run)})`],
+    const facts = [["Job", jobLink(run.indexer)], ["Node", run.node], ["Started", `${moment(run.start)} (${whyStarted(run)})`],
       ["State", run.outcome ? `${outcome(run)}, after ${length(run.end - run.start)}` : `running for ${whole(model.now() - run.start)}`], ["Run", run.runId]];
     this.facts.replaceChildren(...facts.flatMap(([name, what]) => [el("dt", { text: name }), el("dd", { "data-fact": name }, what)]));
   }

@@ -18,7 +18,7 @@ export function fold(runs, event) {
 }
 
 function won(runs, run, event, time) {
-  Object.assign(run, { start: time, reason: event.reason, source: event.source, stores: event.stores ?? run.stores, ttlMs: event.ttlMs,
+  Object.assign(run, { stored: false, start: time, reason: event.reason, source: event.source, stores: event.stores ?? run.stores, ttlMs: event.ttlMs,
     attempt: event.attempt, previousRunId: event.previousRunId, previousNode: event.previousNode });
   const previous = runs.get(event.previousRunId);
   if (previous && !previous.outcome) Object.assign(previous, { outcome: "abandoned", end: time });
@@ -35,17 +35,28 @@ export function closeFollowed(runs, indexer = null) {
   const last = new Map();
   for (const run of [...runs.values()].filter((each) => !indexer || each.indexer === indexer).sort((a, b) => a.start - b.start)) {
     const before = last.get(run.indexer);
-    const open = before && (!before.outcome || (before.outcome === "abandoned" && !before.end));
+    const open = before && !before.stored && (!before.outcome || (before.outcome === "abandoned" && !before.end));
     if (open) Object.assign(before, { outcome: "abandoned", end: run.start });
     if (before?.outcome === "abandoned" && run.previousRunId === before.runId && run.reason === "takeover") before.takenOver = true;
     last.set(run.indexer, run);
   }
 }
 
-/** The median of the last runs that succeeded, in milliseconds. */
-export function usual(runs) {
-  const lengths = runs.filter((run) => run.outcome === "succeeded" && Number.isFinite(run.durationMs)).map((run) => run.durationMs).sort((a, b) => a - b);
-  return lengths.length ? lengths[Math.floor(lengths.length / 2)] : null;
+/** Adds the last run from a job's ledger. Without Redis, no event reports the runs of other nodes. */
+export function foldStored(runs, job, known) {
+  const last = job.lastRun;
+  // Such a run ended between two reads, so its result is unknown.
+  const unfinished = known.filter((run) => run.stored && !run.outcome && run.runId !== last?.runId);
+  for (const run of unfinished) runs.delete(run.runId);
+  if (!last?.runId || !last.startedAt || job.lastRunKind === "hold") return;
+  const { runId, node, source, outcome, detail } = last;
+  const start = at(last.startedAt);
+  if (!runs.has(runId)) {
+    runs.set(runId, { runId, indexer: job.indexer, node, source, start, end: null, outcome: null, stores: [], stored: true });
+  }
+  const run = runs.get(runId);
+  const end = at(last.endedAt);
+  if (outcome && !run.outcome) Object.assign(run, { outcome, detail, end, durationMs: end - start });
 }
 
 /** Gives each run a lane in which no other stands at the same time: adds `lane`, returns how many lanes there are. */

@@ -5,7 +5,7 @@ import { length, moment } from "./times.js";
 import { mysqlOnly, outcome, whyStarted } from "./words.js";
 
 const MOST = 200;
-const HEADS = ["Began", "Indexer", "Server", "Took", "How it ended", "Why it began", "Held in"];
+const HEADS = ["Started", "Job", "Node", "Duration", "Result", "Trigger", "Lock stores"];
 
 export function runsTable(runs, now) {
   const rows = [...runs].sort((a, b) => b.start - a.start).slice(0, MOST).map((run) => el("tr", { "data-run": run.runId },

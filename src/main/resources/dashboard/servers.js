@@ -6,8 +6,8 @@ let drawn = "";
 
 export function servers(model) {
   const gone = model.servers.filter((server) => server.goneSince).map((server) => [`${server.node} gone for ${minutes(model.now() - at(server.goneSince))}`, "gone"]);
-  const here = model.servers.filter((server) => !server.goneSince).map((server) => [server.node, "here"]);
-  const all = [...gone, ...(here.length ? here : [[`${model.node}, which knows nothing of the others without Redis`, "here"]])];
+  const here = model.servers.filter((server) => !server.goneSince).map((server) => [`${server.node} ${server.version}`, "here"]);
+  const all = [...gone, ...(here.length ? here : [[`${model.node} (other nodes unknown)`, "here"]])];
   const key = JSON.stringify(all);
   if (key === drawn) return;
   drawn = key;

@@ -10,9 +10,9 @@ export function stores(model) {
   if (key === drawn) return;
   drawn = key;
   byId("stores").replaceChildren(...all.map(({ store, blind }) => el("li", { class: "store", "data-store": store.store, "data-state": store.answers ? (blind.length ? "mixed" : "up") : "down" },
-    el("b", { text: `${store.store}: ${store.answers ? "responds" : "does not respond"}` }),
+    el("b", { text: `${store.store}: ${store.answers ? "up" : "down"}` }),
     el("span", { class: "sub", text: seen(model, store) }),
-    blind.length ? el("div", { class: "sub", text: `No answer for ${blind.join(", ")}.` }) : null)));
+    blind.length ? el("div", { class: "sub", text: `Unreachable from ${blind.join(", ")}.` }) : null)));
 }
 
 /** Other nodes whose last word was that it does not respond. */
@@ -23,13 +23,6 @@ function blind(model, store) {
 
 function seen(model, store) {
   const since = store.since ? ` since ${moment(at(store.since))}` : "";
-  const required = store.required ? " Required: without it no run starts." : "";
-  return store.answers ? `Seen from ${model.node}${since}.${required}` : `${store.error ?? "No answer yet"}${since}.${required}`;
-}
-
-/** The longest outage there is at present, in words; empty when all answer. */
-export function outage(model) {
-  const down = [...model.stores.values()].filter((store) => !store.answers);
-  return down.map((store) => `${store.store} does not respond to ${model.node}${store.since ? ` since ${moment(at(store.since))}` : ""}`).join("; ")
-    + (down.length && down.length === model.stores.size ? ": nothing starts until it does" : "");
+  const required = store.required ? " Required: no job starts without it." : "";
+  return store.answers ? `Reachable from ${model.node}${since}.${required}` : `${store.error ?? "Connecting"}${since}.${required}`;
 }

@@ -10,6 +10,7 @@ const LONGEST_WAIT_MS = 15000;
 export class EventStream {
   #lastId = null;
   #wait = FIRST_WAIT_MS;
+  #reconnecting = false;
   #wake = () => {};
   #cut = () => {};
 
@@ -24,13 +25,16 @@ export class EventStream {
   /** Begins anew, at once. */
   retry() {
     this.#wait = FIRST_WAIT_MS;
+    this.#reconnecting = true;
     this.#cut();
     this.#wake();
   }
 
   async run() {
     for (;;) {
+      this.#reconnecting = false;
       const why = await this.#listen().catch((failure) => failure.message);
+      if (this.#reconnecting) continue;
       const wait = this.#wait * (0.75 + Math.random() / 2);
       this.#wait = Math.min(LONGEST_WAIT_MS, this.#wait * 2);
       if (why === "token") this.onState("token");
@@ -55,7 +59,7 @@ export class EventStream {
       if (!answer.ok) return (await answer.json().catch(() => ({}))).detail ?? `the node answered ${answer.status}`;
       return await this.#read(answer.body.getReader());
     } catch (failure) {
-      return failure.name === "AbortError" ? "nothing was heard for too long" : "the node cannot be reached";
+      return failure.name === "AbortError" ? "the connection timed out" : "the node is unreachable";
     } finally {
       clearInterval(watch);
     }
@@ -66,7 +70,7 @@ export class EventStream {
     const decoder = new TextDecoder();
     for (let first = true; ; first = false) {
       const { value, done } = await reader.read();
-      if (done) return "the node ended the stream";
+      if (done) return "the node closed the connection";
       this.heardAt = Date.now();
       if (first) {
         this.#wait = FIRST_WAIT_MS;

@@ -12,16 +12,19 @@ export const token = {
   },
   onChange: (listener) => listeners.push(listener),
 
-  /** As `fetch`, and once more with a proof if the node asks for one. */
+  /** Fetches one of the node's paths, and repeats the request with a proof if the node asks for one. */
   async fetch(path, options) {
-    const answer = await fetch(path, options);
+    // Relative to the page, which a proxy may serve under a prefix. The proof covers the path that the node sees.
+    const url = new URL(`.${path}`, location.origin + location.pathname);
+    const method = options.method ?? "GET";
+    const answer = await fetch(url, options);
     const challenge = /Proof [\w-]+/.exec(answer.headers.get("WWW-Authenticate"))?.[0];
-    // What changes something and was not refused has been done.
-    if (!known || !challenge || (options?.method && answer.status !== 401)) return answer;
+    // A change that was not refused has been made and must not be repeated.
+    if (!known || !challenge || (method !== "GET" && answer.status !== 401)) return answer;
     await answer.body?.cancel(); // it may be a stream of events
-    const { pathname, search } = new URL(path, location);
-    const Authorization = await proof(challenge, `${options.method ?? "GET"} ${pathname}${search}`);
-    return fetch(path, { ...options, headers: { ...options.headers, Authorization } });
+    // The standard Authorization header stays free for a proxy's login.
+    const headers = { ...options.headers, "Coordinator-Authorization": await proof(challenge, `${method} ${path}`) };
+    return fetch(url, { ...options, headers });
   },
 };
 

@@ -6,13 +6,14 @@ import { left, length, local, moment } from "./times.js";
 export function whySkipped(skip) {
   const reasons = {
     held: held,
-    recent: () => "a run had just started; a trigger without an id starts the next one only after minInterval",
-    duplicate: () => "this trigger had its run already: the same id runs once",
-    pending: () => "a run is waiting already, and it covers this trigger too",
+    recent: () => "a run had started less than minInterval before",
+    "not-eligible": () => `${node(skip)} is not one of the job's nodes`,
+    duplicate: () => "a trigger with this id had already run",
+    pending: () => "a run was already queued",
     paused: () => "it was paused",
-    draining: () => `${node(skip)} was stopping and takes nothing on`,
-    unavailable: () => `no lock store answered ${node(skip)}, and without one nothing starts`,
-    "given-up": () => "its nodes died three times over this work, so it was given up; a new trigger tries again",
+    draining: () => `${node(skip)} was shutting down`,
+    unavailable: () => `${node(skip)} could not reach the lock stores`,
+    "given-up": () => "the interrupted run is not repeated; a new trigger starts the job again",
   };
   return (reasons[skip.reason] ?? held)(skip);
 }
@@ -20,30 +21,27 @@ export function whySkipped(skip) {
 const node = (event) => event.node ?? "the node";
 
 function held(skip) {
-  const lease = Number.isFinite(skip.remainingMs) ? `; ${left(skip.remainingMs)} of its lease were left` : "";
-  if (skip.holder && Number.isFinite(skip.silentSince)) return `the lease of ${skip.holder}, silent since ${moment(skip.silentSince)}, was not over${lease}`;
+  const lease = Number.isFinite(skip.remainingMs) ? `; ${left(skip.remainingMs)} left on its lease` : "";
+  if (skip.holder && Number.isFinite(skip.silentSince)) return `the lease of ${skip.holder}, last renewed at ${moment(skip.silentSince)}, had not expired${lease}`;
   if (skip.holder && Number.isFinite(skip.intoRunMs) && skip.intoRunMs < 5000) {
-    return `${skip.holder} had started it ${length(skip.intoRunMs)} before: several nodes were asked at once, and one runs it`;
+    return `${skip.holder} had started it ${length(skip.intoRunMs)} earlier`;
   }
-  if (skip.holder && skip.holderLost) return `${skip.holder} held it (its node was lost in that run)${lease}`;
+  if (skip.holder && skip.holderLost) return `${skip.holder} held it (that node died during the run)${lease}`;
   if (skip.holder) return `${skip.holder} was running it${into(skip)}${lease}`;
-  if (revoked(skip.holderOwner)) return `${revokedBy(skip.holderOwner)} had taken its lock away, which is free only when the old lease is over${lease}`;
-  if (skip.holderOwner) return `another program held the lock (${skip.holderOwner})${Number.isFinite(skip.remainingMs) ? lease : ", without an end"}`;
-  return `somebody held the lock${lease}`;
+  if (revoked(skip.holderOwner)) return `its lock was revoked and had not expired yet${lease}`;
+  if (skip.holderOwner) return `an external program held the lock (${skip.holderOwner})${Number.isFinite(skip.remainingMs) ? lease : ", with no expiry"}`;
+  return `the lock was held${lease}`;
 }
 
 const into = (skip) => (Number.isFinite(skip.intoRunMs) ? `, ${length(skip.intoRunMs)} into its run` : "");
 
 export const revoked = (owner) => typeof owner === "string" && owner.startsWith("revoked:");
 
-/** Who took a lock away, from what stands in its place. */
-export const revokedBy = (owner) => /^revoked:(.*):[^:]*$/s.exec(owner)?.[1] ?? "somebody";
-
 /** The same in three words, for a row. */
 export function skipShort(skip) {
   if (skip.reason !== "held") return skip.reason ?? "skipped";
-  if (skip.holder) return Number.isFinite(skip.silentSince) ? `lease of ${skip.holder}, silent` : `held by ${skip.holder}`;
-  return revoked(skip.holderOwner) ? "lock was taken away" : "held by another program";
+  if (skip.holder) return Number.isFinite(skip.silentSince) ? `stale lease of ${skip.holder}` : `held by ${skip.holder}`;
+  return revoked(skip.holderOwner) ? "lock revoked" : "held by an external program";
 }
 
 /** What a run's end is called, and how that was judged. */
@@ -52,18 +50,18 @@ export function outcome(run) {
 }
 
 function ending(run) {
-  if (!run.outcome) return run.end ? "over" : "running";
+  if (!run.outcome) return run.end ? "ended" : "running";
   if (run.outcome === "failed" && run.exitCode) return `failed, exit code ${run.exitCode}`;
-  if (run.outcome === "abandoned") return lastRenewed(run) === null ? "its node was lost" : `its node was lost, silent since about ${moment(lastRenewed(run))}`;
-  if (run.outcome === "lock-lost" && run.lost === "revoked") return "cut short: its lock was taken away";
+  if (run.outcome === "abandoned") return lastRenewed(run) === null ? "its node died" : `its node died at about ${moment(lastRenewed(run))}`;
+  if (run.outcome === "lock-lost" && run.lost === "revoked") return "stopped by an operator";
   return run.outcome.replace("-", " ");
 }
 
 export function whyStarted(run) {
-  if (run.reason === "takeover") return `taken over from ${run.previousNode ?? "a node that was lost"}`;
-  if (run.reason === "handoff") return `repeated after ${run.previousNode ?? "another node"} was cut short`;
-  if (run.reason === "queued") return "it had waited for its turn";
-  return run.source === "schedule" ? "the schedule" : "a trigger";
+  if (run.reason === "takeover") return `taken over from ${run.previousNode ?? "a node that died"}`;
+  if (run.reason === "handoff") return `repeated after an interruption on ${run.previousNode ?? "another node"}`;
+  if (run.reason === "queued") return `queued, source: ${run.source || "unknown"}`;
+  return `source: ${run.source || "unknown"}`;
 }
 
 /** Which kind an outcome is of: succeeded, failed, cut, running. */
@@ -87,18 +85,26 @@ export function line(event) {
       ? ["warn", `${who} runs `, event.indexer, `: ${whyStarted(event)}${inStores(event)}`]
       : ["", `${who} started `, event.indexer, inStores(event)];
     case "skipped": return ["dim", `${who} skipped `, event.indexer, `: ${whySkipped(event)}`];
-    case "queued": return ["", `${who} lets `, event.indexer, event.reason === "group"
-      ? ` wait: ${event.holder ? `${event.holder} runs one of its group` : "others of its group come first"}`
-      : ` wait for the run of ${event.holder ?? "another"}`];
+    case "queued": return ["", `${who} queued `, event.indexer, `: ${whyQueued(event)}`];
     case "released": return [event.outcome === "succeeded" ? "good" : "bad", `${who}: `, event.indexer,
       ` ${outcome(event)} after ${length(event.durationMs)}`];
     case "lock-lost": return ["bad", `${who} lost the lock of `, event.indexer, `: ${lossCause(event.cause)}`];
-    case "lock-revoked": return ["warn", `${event.by ?? "Somebody"} took away the lock of `, event.indexer, event.holder ? `, held by ${event.holder}` : ""];
-    case "store-down": return ["bad", `${who}: ${event.store} does not respond`, "", event.error ? `: ${local(event.error)}` : ""];
-    case "store-up": return ["good", `${who}: ${event.store} responds again`, "", ""];
+    case "lock-revoked": return ["warn", `${event.by ?? "An operator"} revoked the lock of `, event.indexer, event.holder ? `, held by ${event.holder}` : ""];
+    case "store-down": return ["bad", `${who}: ${event.store} is down`, "", event.error ? `: ${local(event.error)}` : ""];
+    case "store-up": return ["good", `${who}: ${event.store} is up again`, "", ""];
     case "trigger-rejected": return ["warn", `${who} rejected a trigger`, "", event.error ? `: ${event.error}` : ""];
     default: return ["", `${who}: ${event.event} `, event.indexer ?? "", ""];
   }
+}
+
+function whyQueued(event) {
+  const reasons = {
+    group: "another job in its group runs first",
+    nodes: "it must run on a different node",
+    "max-runs": "the node has reached maxRuns",
+    recovery: "a lock store is recovering from data loss",
+  };
+  return reasons[event.reason] ?? `waiting for ${event.holder ? `the run on ${event.holder}` : "the lock"}`;
 }
 
 const inStores = (event) => (mysqlOnly(event) ? " (in MySQL only)" : "");
@@ -107,6 +113,6 @@ const inStores = (event) => (mysqlOnly(event) ? " (in MySQL only)" : "");
 export const mysqlOnly = (run) => Array.isArray(run.stores) && run.stores.length > 0 && !run.stores.includes("redis") && run.stores.includes("mysql");
 
 function lossCause(cause) {
-  return { expired: "its lease ran out, the machine was paused or starved", taken: "somebody else has it", missing: "the store forgot it",
-    revoked: "it was taken away", "stores-silent": "no lock store answered for too long" }[cause] ?? cause;
+  return { expired: "the lease expired while the server was frozen or overloaded", taken: "another holder has it", missing: "the store lost it",
+    revoked: "it was revoked", "stores-silent": "the lock stores were down for too long" }[cause] ?? cause;
 }

@@ -32,6 +32,11 @@ public final class ConfigurationYaml {
         this.knownSecrets = knownSecrets;
     }
 
+    /** A job's command on one line, masked in the same way. */
+    public String commandLine(IndexerSettings job) {
+        return String.join(" ", command(job.command()));
+    }
+
     public String render() {
         Map<String, Object> root = section("", "");
         root.put(Schema.NODE.path(), configuration.node());

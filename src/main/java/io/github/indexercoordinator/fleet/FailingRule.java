@@ -45,10 +45,13 @@ final class FailingRule implements HealthRule {
     private Problem lastRunFailed(JobStatus job, int count, FleetSnapshot fleet) {
         RunInfo last = job.lastRun();
         RunInfo.Failures failures = last.failures();
-        String summary = job.name()
-                + (count == 1 ? " failed on " : " failed " + count + " times in a row, last on ")
-                + failures.node()
-                + cause(last);
+        boolean oneNode = job.runs()
+                        .failureOn(failures.node())
+                        .filter(own -> own.times() >= failures.times())
+                        .isPresent()
+                && job.runs().failures().size() == 1;
+        String times = count == 1 ? "" : " " + count + " times in a row, " + (oneNode ? "all" : "last");
+        String summary = job.name() + " failed" + times + " on " + failures.node() + cause(last);
         return Problem.critical(kind(), job.name(), summary, remedy(job, failures.node(), failures.runId(), fleet))
                 .withSince(Instant.ofEpochMilli(failures.since()))
                 .withOutput(failures.error().equals(last.detail()) ? "" : failures.error())

@@ -12,7 +12,10 @@ import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +49,9 @@ record HistoryDigest(Map<String, RunStats> runs, Map<String, Instant> missed) {
     }
 
     private static List<PublishedEvent> oldestFirst(History.Page page) {
-        return page.events().stream()
+        List<JsonObject> events = new ArrayList<>(page.events());
+        Collections.reverse(events);
+        return events.stream()
                 .flatMap(json -> EventReader.read(json).stream())
                 .sorted(Comparator.comparing(published -> published.event().at()))
                 .toList();

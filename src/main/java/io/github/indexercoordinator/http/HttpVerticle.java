@@ -17,9 +17,11 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,7 @@ public final class HttpVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(HttpVerticle.class);
 
     private final HttpSettings settings;
+    private final Optional<URI> publicUrl;
     private final Secret token;
     private final Duration patience;
     private final List<HttpRoutes> routes;
@@ -46,6 +49,8 @@ public final class HttpVerticle extends VerticleBase {
      */
     public HttpVerticle(HttpSettings settings, Secret token, Duration patience, List<HttpRoutes> routes) {
         this.settings = settings;
+        this.publicUrl =
+                Optional.of(settings.publicUrl()).filter(url -> !url.isEmpty()).map(URI::create);
         this.token = token;
         this.patience = patience;
         this.routes = List.copyOf(routes);
@@ -87,7 +92,7 @@ public final class HttpVerticle extends VerticleBase {
         slowClients.mount(router);
         router.route().handler(HttpVerticle::addSecurityHeaders);
         router.route().handler(this::checkHost);
-        router.route().handler(HttpVerticle::checkOrigin);
+        router.route().handler(this::checkOrigin);
         new TokenRule(settings.host(), token).mount(router);
         Problems.mount(router);
         routes.forEach(part -> part.mount(router));
@@ -128,7 +133,7 @@ public final class HttpVerticle extends VerticleBase {
         if (!ours(authority.host())) {
             throw new HttpException(
                     421,
-                    "Host \"%s\" is not this node: use an IP address, localhost, or the name set as http.host."
+                    "Host \"%s\" is not this node: use an IP address, localhost, or the name set as http.host or in http.publicUrl."
                             .formatted(PrintableText.excerpt(authority.host())));
         }
         request.next();
@@ -137,15 +142,27 @@ public final class HttpVerticle extends VerticleBase {
     private boolean ours(String host) {
         return host.equalsIgnoreCase("localhost")
                 || host.equalsIgnoreCase(settings.host())
+                || publicUrl.map(URI::getHost).filter(host::equalsIgnoreCase).isPresent()
                 || NetUtil.isValidIpV4Address(host)
                 || NetUtil.isValidIpV6Address(host);
     }
 
+    /** The origin as browsers send it, which omits the scheme's default port. */
+    private static String origin(URI url) {
+        int defaultPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
+        return url.getScheme() + "://" + url.getHost()
+                + (url.getPort() < 0 || url.getPort() == defaultPort ? "" : ":" + url.getPort());
+    }
+
     /** Keeps out all other foreign pages. */
-    private static void checkOrigin(RoutingContext request) {
+    private void checkOrigin(RoutingContext request) {
         @Nullable String origin = request.request().getHeader(HttpHeaders.ORIGIN);
         @Nullable String host = request.request().getHeader(HttpHeaders.HOST);
         if (origin != null
+                && publicUrl
+                        .map(HttpVerticle::origin)
+                        .filter(origin::equalsIgnoreCase)
+                        .isEmpty()
                 && !origin.equalsIgnoreCase("http://" + host)
                 && !origin.equalsIgnoreCase("https://" + host)) {
             throw new HttpException(

@@ -4,15 +4,14 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +25,16 @@ final class LockLooks {
     private static final int AT_ONCE = 8;
 
     private final Function<String, Future<JsonObject>> looker;
-    private final Set<String> names;
+    private final Supplier<Set<String>> names;
     private final InstantSource clock;
     private final Map<String, Look> looks = new TreeMap<>();
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
     private @Nullable Future<?> looking;
 
     /** @param looker looks at the lock of a name; never fails */
-    LockLooks(Function<String, Future<JsonObject>> looker, Collection<String> names, InstantSource clock) {
+    LockLooks(Function<String, Future<JsonObject>> looker, Supplier<Set<String>> names, InstantSource clock) {
         this.looker = looker;
-        this.names = new LinkedHashSet<>(names);
+        this.names = names;
         this.clock = clock;
     }
 
@@ -49,14 +48,12 @@ final class LockLooks {
 
     /** Something happened to an indexer. From any thread. */
     void heard(String indexer) {
-        if (names.contains(indexer)) {
-            heard.add(indexer);
-        }
+        heard.add(indexer);
     }
 
     /** A store is silent, or responds again: so nothing is as it was shown. From any thread. */
     void heardOfStores() {
-        heard.addAll(names);
+        heard.addAll(names.get());
     }
 
     /** Every indexer's lock, or none of it, as it was not long ago: {@code ageMs}. */
@@ -71,7 +68,9 @@ final class LockLooks {
 
     private List<String> due() {
         long now = clock.millis();
-        return names.stream().filter(name -> due(name, now)).toList();
+        Set<String> current = names.get();
+        looks.keySet().retainAll(current);
+        return current.stream().filter(name -> due(name, now)).toList();
     }
 
     private boolean due(String indexer, long now) {

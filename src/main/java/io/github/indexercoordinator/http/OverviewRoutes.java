@@ -41,7 +41,7 @@ public final class OverviewRoutes implements HttpRoutes {
     private static final int HOURS = 24;
 
     private final String node;
-    private final List<IndexerSettings> indexers;
+    private final Supplier<Map<String, IndexerSettings>> jobs;
     private final Function<Instant, Future<Contention>> past;
     private final SharedAnswers<Contention> pasts;
     private final LockLooks looks;
@@ -53,14 +53,14 @@ public final class OverviewRoutes implements HttpRoutes {
     private final StoreHealth health;
     private final Supplier<JsonObject> fleet;
     private final InstantSource clock;
-    private final Map<String, List<String>> groupsOf;
+
     private Runnable unfollow = () -> {};
 
     /** @param fleet which nodes there are, and what is wrong with them */
     public OverviewRoutes(
             Vertx vertx,
             String node,
-            Collection<IndexerSettings> indexers,
+            Supplier<Map<String, IndexerSettings>> jobs,
             Function<Instant, Future<Contention>> past,
             RecentEvents events,
             LockStores stores,
@@ -68,8 +68,7 @@ public final class OverviewRoutes implements HttpRoutes {
             Supplier<JsonObject> fleet,
             InstantSource clock) {
         this.node = node;
-        this.indexers = List.copyOf(indexers);
-        groupsOf = indexers.stream().collect(Collectors.toMap(IndexerSettings::id, IndexerSettings::groups));
+        this.jobs = jobs;
         this.past = past;
         pasts = new SharedAnswers<>(vertx);
         this.events = events;
@@ -81,17 +80,16 @@ public final class OverviewRoutes implements HttpRoutes {
         this.clock = clock;
         looks = new LockLooks(
                 indexer -> operations.status(indexer).map(LockJson::write).otherwise(LockJson::silent),
-                this.indexers.stream().map(IndexerSettings::id).toList(),
+                () -> jobs.get().keySet(),
                 clock);
         groups = new LockLooks(
                 group -> operations
                         .status(IndexerSettings.lockName(group))
                         .map(status -> LockJson.held(status.holder()))
                         .otherwise(LockJson::silent),
-                this.indexers.stream()
-                        .flatMap(indexer -> indexer.groups().stream())
-                        .distinct()
-                        .toList(),
+                () -> jobs.get().values().stream()
+                        .flatMap(job -> job.groups().stream())
+                        .collect(Collectors.toSet()),
                 clock);
     }
 
@@ -111,8 +109,11 @@ public final class OverviewRoutes implements HttpRoutes {
         if (event.heartbeat()) {
             return;
         }
-        looks.heard(event.indexer());
-        groupsOf.getOrDefault(event.indexer(), List.of()).forEach(groups::heard);
+        IndexerSettings job = jobs.get().get(event.indexer());
+        if (job != null) {
+            looks.heard(job.id());
+            job.groups().forEach(groups::heard);
+        }
         if (event.indexer().isEmpty()
                 && EventReader.read(new JsonObject(event.text()))
                         .map(PublishedEvent::event)
@@ -125,7 +126,8 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private void overview(RoutingContext request) {
         Instant firstHour = clock.instant().truncatedTo(ChronoUnit.HOURS).minus(HOURS - 1, ChronoUnit.HOURS);
-        pasts.to(firstHour.toString(), () -> past.apply(firstHour))
+        // A reload must not be answered with the history of the previous set of jobs.
+        pasts.to(firstHour + " " + jobs.get().keySet().hashCode(), () -> past.apply(firstHour))
                 .map(known -> overview(known, request))
                 .onSuccess(request::json)
                 .onFailure(request::fail);
@@ -133,7 +135,7 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private JsonObject overview(Contention known, RoutingContext request) {
         JsonArray all = new JsonArray();
-        indexers.forEach(indexer -> {
+        jobs.get().values().forEach(indexer -> {
             JsonObject past = known.past(indexer.id());
             List<JsonObject> events = past.getJsonArray("events").stream()
                     .map(JsonObject.class::cast)

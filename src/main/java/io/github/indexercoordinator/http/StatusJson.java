@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -73,6 +74,11 @@ public final class StatusJson {
                 .put("state", job.lock().state().label())
                 .put("stopping", job.lock().revokedBy().isPresent())
                 .mergeIn(LockJson.write(job.lock()))
+                .put(
+                        "lastRunKind",
+                        job.lock().ledger().fence() == 0
+                                ? null
+                                : job.lastRun().kind().name().toLowerCase(Locale.ROOT))
                 .put("stores", LockJson.byStore(job.lock()))
                 .put(
                         "renewedMsAgo",

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import io.github.indexercoordinator.config.ConfigurationYaml;
 import io.github.indexercoordinator.fleet.FleetMonitor;
 import io.github.indexercoordinator.fleet.FleetSnapshot;
 import io.github.indexercoordinator.fleet.Problem;
@@ -14,11 +15,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
-/** {@code GET /api/status}: the fleet's problems, jobs, nodes and stores. Job output requires the token. */
+/** {@code GET /api/status}: the fleet's problems, jobs, nodes and stores. Output and commands require the token. */
 public final class StatusRoutes implements HttpRoutes {
     private final FleetMonitor monitor;
     private final Function<String, JsonObject> extras;
+    private final UnaryOperator<String> secretMask;
 
     /** The encoded answers to the newest evaluation, by whether they include job output. */
     private final Map<Boolean, Future<Buffer>> answers = new HashMap<>();
@@ -26,7 +29,8 @@ public final class StatusRoutes implements HttpRoutes {
     private Instant answeredFor = Instant.EPOCH;
 
     /** @param extras further fields for a job; called on a worker thread */
-    public StatusRoutes(FleetMonitor monitor, Function<String, JsonObject> extras) {
+    public StatusRoutes(FleetMonitor monitor, Function<String, JsonObject> extras, UnaryOperator<String> secretMask) {
+        this.secretMask = secretMask;
         this.monitor = monitor;
         this.extras = extras;
     }
@@ -62,11 +66,13 @@ public final class StatusRoutes implements HttpRoutes {
                 .map(problem -> withOutput ? problem : problem.withOutput(""))
                 .toList();
         JsonObject json = new StatusJson(fleet).write(fleet.jobs(), problems, extras);
-        if (!withOutput) {
-            for (Object job : json.getJsonArray("indexers")) {
-                if (((JsonObject) job).getValue("lastRun") instanceof JsonObject run) {
-                    run.putNull("error");
-                }
+        ConfigurationYaml masked = new ConfigurationYaml(fleet.configuration(), secretMask);
+        for (int i = 0; i < fleet.jobs().size(); i++) {
+            JsonObject job = json.getJsonArray("indexers").getJsonObject(i);
+            if (withOutput) {
+                job.put("command", masked.commandLine(fleet.jobs().get(i).settings()));
+            } else if (job.getValue("lastRun") instanceof JsonObject run) {
+                run.putNull("error");
             }
         }
         return json.put("node", fleet.configuration().node()).toBuffer();

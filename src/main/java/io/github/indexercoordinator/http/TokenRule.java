@@ -13,7 +13,7 @@ import io.vertx.ext.web.handler.HttpException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * pause, revoke or read what commands have printed. Commands show by a {@link TokenProof} that they know it. Probes lie outside {@code /api}.
  */
 final class TokenRule implements HttpRoutes {
+    /** Replaces Authorization where a reverse proxy needs that header for its own login. */
+    private static final String PROXY_SAFE_HEADER = "Coordinator-Authorization";
+
     private static final String SCHEME = "bearer ";
 
     /** What commands have printed may hold secrets that nobody has told us of. */
@@ -103,7 +106,9 @@ final class TokenRule implements HttpRoutes {
     }
 
     private boolean knows(HttpServerRequest request) {
-        String given = Objects.requireNonNullElse(request.getHeader(HttpHeaders.AUTHORIZATION), "");
+        String given = Optional.ofNullable(request.getHeader(PROXY_SAFE_HEADER))
+                .or(() -> Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)))
+                .orElse("");
         return given.toLowerCase(Locale.ROOT).startsWith(SCHEME)
                 ? TokenProof.equal(token, given.substring(SCHEME.length()).strip())
                 : proof.accepts(given, request.method() + " " + request.uri());

@@ -373,7 +373,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                         new OverviewRoutes(
                                 vertx,
                                 configuration.node(),
-                                configuration.indexers().values(),
+                                live::jobs,
                                 this::contention,
                                 recent,
                                 servers.locks(),
@@ -382,7 +382,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                                 host.wallClock()),
                         new IndexerRoutes(
                                 configuration.node(), known, servers.operations(), vertx.eventBus(), this::settingsOf),
-                        new StatusRoutes(fleet.monitor(), magento::backlog),
+                        new StatusRoutes(fleet.monitor(), magento::backlog, SecretMask.following(live)),
                         new PauseRoutes(known, servers.operations()),
                         new LockRoutes(
                                 known,

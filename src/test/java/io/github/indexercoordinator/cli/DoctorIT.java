@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.indexercoordinator.node.Version;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -19,7 +18,7 @@ final class DoctorIT extends TwoStores {
         Spoken spoken = spoken(SHOP, "doctor");
         assertEquals(0, spoken.exitCode(), spoken.out() + spoken.err());
         assertTrue(spoken.out().contains("and grants leases"), spoken.out());
-        assertTrue(spoken.out().contains("no node is connected"), spoken.out());
+        assertTrue(spoken.out().contains("No node is running"), spoken.out());
         assertTrue(spoken.out().contains("/bin/sh is executable; used by price, stock, customer"), spoken.out());
         assertTrue(spoken.out().contains("c.yaml is valid: node web1, "), spoken.out());
     }
@@ -55,7 +54,7 @@ final class DoctorIT extends TwoStores {
 
     @Test
     void aNodeOfAnotherShopIsNamedWithTheRemedyByStatusToo() throws Exception {
-        String node = "indexer-coordinator/" + Version.current() + "/%s/" + site.configurationHash() + "/"
+        String node = "indexer-coordinator/0.1.0/%s/" + site.configurationHash() + "/"
                 + site.configuration().names() + "/looks%s";
         try (RespConnection same = new RespConnection(site.redis.port());
                 RespConnection other = new RespConnection(site.redis.port())) {
@@ -63,10 +62,11 @@ final class DoctorIT extends TwoStores {
             other.ask("CLIENT", "SETNAME", node.formatted("web3", "/0815cafe"));
             Spoken doctor = site.type("doctor");
             assertEquals(78, doctor.exitCode(), doctor.out());
-            assertTrue(doctor.out().matches("(?s).*web2 \\(.*\\) has this configuration.*"), doctor.out());
+            assertTrue(doctor.out().matches("(?s).*web2 \\(.*\\) is running.*"), doctor.out());
             for (Spoken spoken : List.of(doctor, site.type("status"))) {
                 assertTrue(
-                        spoken.out().contains("web3 (127.0.0.1) has the same namespace, but another database"),
+                        spoken.out()
+                                .contains("web3 (127.0.0.1) uses the same namespace but a different MySQL database"),
                         spoken.out());
                 assertTrue(spoken.out().contains("give each shop a namespace of its own"), spoken.out());
             }

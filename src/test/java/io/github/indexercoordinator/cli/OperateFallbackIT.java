@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -79,7 +80,7 @@ final class OperateFallbackIT extends TwoStores {
         done("pause customer"); // so that there is a row to be looked at
         String database = mysql.tell("SELECT DATABASE()");
         assertEquals("1", mysql.tell("SELECT GET_LOCK('" + database + "|indexer_lock:customer', 0)"));
-        assertTrue(done("status").contains("it ends with that program's connection to MySQL"), done("status"));
+        assertTrue(done("status").contains("that program closes its MySQL connection"), done("status"));
         Spoken spoken = site.type("release customer --force");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode(), spoken.out());
         assertTrue(
@@ -123,12 +124,10 @@ final class OperateFallbackIT extends TwoStores {
 
     @Test
     void whatTheStoresAgreeInIsShownOnce() throws Exception {
-        assertEquals("""
+        assertThat(done("status customer")).endsWith("""
                 INDEXER   STATE  HOLDER  LEFT  LAST RUN
                 customer  idle   -       -     none known
-
-                No node is connected.
-                """, done("status customer"));
+                """);
     }
 
     @Test
@@ -157,8 +156,8 @@ final class OperateFallbackIT extends TwoStores {
         site.redis.kill();
         String text = done("status customer");
         assertTrue(text.contains("customer  running  web2 "), text);
-        assertTrue(text.contains("\nredis does not respond: "), text);
-        assertTrue(text.endsWith("\nThe nodes are not to be seen without Redis.\n"), text);
+        assertTrue(text.contains("\nredis is down, and jobs run without it: "), text);
+        assertThat(done("status --json")).contains("\"missing\":[\"nodes\"]");
         JsonObject status = status();
         assertNull(status.getValue("skipped24h"));
         assertNull(status.getJsonObject("stores").getJsonObject("redis").getValue("held"));

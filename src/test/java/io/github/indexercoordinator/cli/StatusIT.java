@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -20,14 +21,17 @@ import org.junit.jupiter.api.Test;
 final class StatusIT extends OneRedis {
     private static final String OWNER = "web2:1:0123456789abcdef";
 
+    private int releases;
+
     @Test
     void anUntouchedFleetIsIdle() throws Exception {
         assertEquals("""
+                No node is running, so triggers and schedules start no jobs [no-nodes]
+                  -> Start a node: systemctl start indexer-coordinator
+
                 INDEXER  STATE  HOLDER  LEFT  LAST RUN
                 price    idle   -       -     none known
                 stock    idle   -       -     none known
-
-                No node is connected.
                 """, done("status"));
     }
 
@@ -52,11 +56,12 @@ final class StatusIT extends OneRedis {
 
     @Test
     void anotherProgramsLockWithoutAnEndIsNamedWithWhatRemovesIt() throws Exception {
+        connect("web3", site.configurationHash());
         site.probe.tell("set", "indexer_lock:price", "legacy-reindex.sh");
         String text = done("status");
         assertTrue(text.startsWith("""
-                        price is blocked by another program, 'legacy-reindex.sh', whose lock has no end
-                          -> if that program is gone: indexer-coordinator release price --force
+                        price is blocked by an external lock with no expiry, held by 'legacy-reindex.sh' [blocked]
+                          -> If that program has exited: indexer-coordinator release price --force
                         """), text);
         assertEquals(0, site.type("release price --force").exitCode());
         assertTrue(done("status").startsWith("INDEXER"), done("status"));
@@ -66,7 +71,7 @@ final class StatusIT extends OneRedis {
     void aRunWhoseNodeIsGoneIsWaitedFor() throws Exception {
         begun(Duration.ofMinutes(5));
         assertEquals("waiting", status("price").getString("state"));
-        assertTrue(done("status").contains("begun 5 min"), done("status"));
+        assertTrue(done("status").contains("started 5 min"), done("status"));
     }
 
     @Test
@@ -80,6 +85,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void whatFailsComesFirstWithWhy() throws Exception {
+        connect("web3", site.configurationHash());
         begun(Duration.ofMinutes(5));
         ended("failed", Duration.ofMinutes(3));
         JsonObject last = site.probe.ledger("price").getJsonObject("last");
@@ -92,7 +98,7 @@ final class StatusIT extends OneRedis {
         String text = done("status");
         assertTrue(
                 text.matches(
-                        "(?s)price failed 10 times in a row since 1970-\\S+ \\S+, last on web2: SQLSTATE\\[HY000]\n.*"),
+                        "(?s)price failed 10 times in a row, last on web2: SQLSTATE\\[HY000] \\[failing since 1970-.*"),
                 text);
         assertTrue(text.contains("price    failing"), text);
         assertTrue(done("status price").contains("\n  one\n  two\n"), done("status price"));
@@ -100,18 +106,20 @@ final class StatusIT extends OneRedis {
 
     @Test
     void whereItFailedIsToldWhileAnotherServerRunsIt() throws Exception {
+        connect("web3", site.configurationHash());
         JsonObject run = run(Duration.ofSeconds(5)).put("failures", 7).put("failingSince", 1);
         remember(1, run.put("failingNode", "web3").put("failingRun", "fedcba9876543210"));
         lock("price", OWNER);
         String text = done("status");
         assertTrue(
-                text.matches("(?s)price failed 7 times in a row since .*, last on web3\n"
+                text.matches("(?s)price failed 7 times in a row, last on web3 \\[failing since .*]\n"
                         + "  -> indexer-coordinator logs price --run=fedcba9876543210\n.*"),
                 text);
     }
 
     @Test
     void aServerOnWhichAnIndexerAlwaysFailsIsNamed() throws Exception {
+        connect("web3", site.configurationHash());
         released("web3", "failed", "The directory /var/www/html does not exist");
         released("web1", "succeeded", "");
         released("web3", "failed", "The directory /var/www/html does not exist");
@@ -119,14 +127,14 @@ final class StatusIT extends OneRedis {
         released("web1", "succeeded", "");
         String text = done("status");
         assertTrue(
-                text.matches(
-                        "(?s)price fails on web3 only, last at \\S+: The directory /var/www/html does not exist\n.*"),
+                text.matches("(?s)price fails on web3 only: The directory /var/www/html does not exist \\[failing.*"),
                 text);
         assertFalse(text.contains("deadlock"), text);
     }
 
     @Test
     void whatFailsInARowOnOneServerAloneIsSaidToBeOnlyThere() throws Exception {
+        connect("web3", site.configurationHash());
         released("web1", "succeeded", "");
         released("web3", "failed", "The directory does not exist");
         released("web3", "failed", "The directory does not exist");
@@ -134,40 +142,40 @@ final class StatusIT extends OneRedis {
         ended("failed", Duration.ofMinutes(3));
         JsonObject last = site.probe.ledger("price").getJsonObject("last");
         remember(0, last.put("node", "web3").put("failures", 2).put("failingSince", 1));
-        assertTrue(
-                done("status").matches("(?s)price failed 2 times in a row since .*, on web3 only\n.*"), done("status"));
+        assertTrue(done("status").matches("(?s)price failed 2 times in a row, all on web3 .*"), done("status"));
 
         released("web2", "failed", "deadlock");
         remember(0, last.put("node", "web2").put("failures", 3));
-        assertTrue(
-                done("status").matches("(?s)price failed 3 times in a row since .*, last on web2\n.*"), done("status"));
+        assertTrue(done("status").matches("(?s)price failed 3 times in a row, last on web2 .*"), done("status"));
     }
 
     @Test
     void aRunThatHangsIsNamedWithWhatToDo() throws Exception {
+        connect("web3", site.configurationHash());
         released("web1", "succeeded", "");
         begun(Duration.ofMinutes(30));
         lock("price", OWNER);
         String text = done("status");
-        assertTrue(text.startsWith("price has been running on web2 for 30 min, usually it takes 50 s\n  -> "), text);
+        assertTrue(
+                text.startsWith("price has been running on web2 for more than 2 min 40 s; it usually takes 50 s"),
+                text);
         assertTrue(text.contains("release price --force"), text);
     }
 
     @Test
     void aFirstRunIsLeftInPeaceForHalfOfItsTimeout() throws Exception {
+        connect("web3", site.configurationHash());
         begun(Duration.ofHours(5));
         lock("price", OWNER);
         assertTrue(done("status").startsWith("INDEXER"), done("status"));
         begun(Duration.ofHours(7));
         String text = done("status");
-        assertTrue(
-                text.startsWith(
-                        "price has been running on web2 for 7 h, and has not succeeded in the last 24 h\n  -> "),
-                text);
+        assertTrue(text.startsWith("price has been running on web2 for more than 6 h, half of its timeout"), text);
     }
 
     @Test
     void whatRedisHasMissedInTheNightIsNamedUntilItRuns() throws Exception {
+        connect("web3", site.configurationHash());
         JsonObject skip = new JsonObject()
                 .put("event", "skipped")
                 .put("indexer", "price")
@@ -182,10 +190,9 @@ final class StatusIT extends OneRedis {
                 "event",
                 skip.copy().put("indexer", "stock").encode());
         String text = done("status");
-        assertTrue(
-                text.matches(
-                        "(?s)price, stock did not run at \\S+, nor since: no lock store responded\n[^\n]* trigger price stock\n.*"),
-                text);
+        assertThat(text)
+                .startsWith("price missed a run")
+                .contains(" trigger price\n", "stock missed a run", " trigger stock\n");
 
         assertEquals(0, site.type("pause price").exitCode());
         assertTrue(done("status").contains(" trigger stock\n"), done("status"));
@@ -194,7 +201,7 @@ final class StatusIT extends OneRedis {
 
         JsonObject run = skip.put("event", "lock-won").put("at", Instant.now().toString());
         site.probe.tell("xadd", "indexer:history", "*", "event", run.encode());
-        assertTrue(done("status").startsWith("stock did not run at "), done("status"));
+        assertTrue(done("status").startsWith("stock missed a run"), done("status"));
     }
 
     private void released(String node, String outcome, String detail) throws Exception {
@@ -202,7 +209,9 @@ final class StatusIT extends OneRedis {
                 .put("event", "released")
                 .put("indexer", "price")
                 .put("node", node)
-                .put("at", Instant.now().toString())
+                .put(
+                        "at",
+                        Instant.now().minusSeconds(600).plusSeconds(releases++).toString())
                 .put("outcome", outcome)
                 .put("detail", detail)
                 .put("durationMs", 50_000);
@@ -220,13 +229,15 @@ final class StatusIT extends OneRedis {
 
     @Test
     void aPauseThatMayBeForgottenStandsAtTheTop() throws Exception {
+        connect("web3", site.configurationHash());
         assertEquals(0, site.type("pause price --for 2d --reason import").exitCode());
         assertTrue(done("status").startsWith("INDEXER"), done("status"));
         site.probe.remember("price", site.probe.ledger("price").put("pausedSince", millis(Duration.ofHours(25))));
         String text = done("status");
         assertTrue(
-                text.matches("(?s)price has been paused since \\S+ \\S+ by \\S+@web1 \\(import\\)\n"
-                        + "  -> indexer-coordinator resume price\n.*"),
+                text.matches(
+                        "(?s)price has been paused for more than a day by \\S+@web1 \\(import\\) \\[long-pause .*]\n"
+                                + "  -> indexer-coordinator resume price\n.*"),
                 text);
     }
 
@@ -247,18 +258,17 @@ final class StatusIT extends OneRedis {
         String text = done("status");
         assertTrue(text.matches("(?s).*web1  0.1.0    [0-9a-f]{8}\n.*"), text);
         assertTrue(text.contains("web2  0.1.0    00000000, which differs from " + site.configurationHash()), text);
-        assertTrue(text.startsWith("""
-                        web2 has another configuration: jobs can run on two servers at once
-                          -> compare coordinator.yaml there and here, correct it, and restart that node
-                        """), text);
+        assertThat(text)
+                .startsWith("web2 has a different configuration than web1")
+                .contains("on web2: systemctl restart");
     }
 
     @Test
     void aRedisThatIsFullIsNamed() throws Exception {
+        connect("web3", site.configurationHash());
         site.probe.tell("config", "set", "maxmemory", 1);
         try {
-            assertTrue(
-                    done("status").startsWith("redis takes no locks, so no job can start in it: OOM "), done("status"));
+            assertTrue(done("status").startsWith("redis is down, so no job can start: OOM "), done("status"));
         } finally {
             site.probe.tell("config", "set", "maxmemory", 0);
         }
@@ -279,9 +289,9 @@ final class StatusIT extends OneRedis {
         site.probe.tell("hset", "indexer:history:nodes", "web2", millis(Duration.ofSeconds(200)));
         site.probe.tell("hset", "indexer:history:nodes", "web3", millis(Duration.ofHours(25)));
         String text = done("status");
-        assertTrue(text.startsWith("web2  gone for 3 min"), text);
-        assertFalse(text.contains("web1  gone") || text.contains("web3"), text);
-        assertTrue(site.type("doctor").out().contains("web2 is gone for 3 min"), text);
+        assertTrue(text.startsWith("web2 is gone"), text);
+        assertFalse(text.contains("web1 is gone") || text.contains("web3"), text);
+        assertTrue(site.type("doctor").out().contains("web2 is gone"), text);
     }
 
     @Test
@@ -296,7 +306,29 @@ final class StatusIT extends OneRedis {
     @Test
     void whoMayNotListClientsSeesTheRest() throws Exception {
         site.probe.tell("acl", "setuser", "default", "-client");
-        assertTrue(done("status").contains("may not CLIENT LIST"), done("status"));
+        site.probe.tell("hset", "indexer:history:nodes", "web1", millis(Duration.ofSeconds(50)));
+        site.probe.tell("hset", "indexer:history:nodes", "web2", millis(Duration.ofMinutes(10)));
+        assertThat(done("status")).startsWith("web2 is gone").containsPattern("web1 +0.1 +unknown");
+    }
+
+    @Test
+    void eachStoreShowsItsFenceAndPause() throws Exception {
+        begun(Duration.ofSeconds(30));
+        assertThat(site.type("pause price --reason deploy").exitCode()).isZero();
+        JsonObject redis = status("price").getJsonObject("stores").getJsonObject("redis");
+        assertThat(redis.getLong("fence")).isEqualTo(42);
+        assertThat(redis.getJsonObject("paused").getString("reason")).isEqualTo("deploy");
+    }
+
+    @Test
+    void checkUsesNagiosExitCodes() throws Exception {
+        assertThat(site.type("status --check").exitCode()).isEqualTo(2);
+        connect("web1", site.configurationHash());
+        assertThat(done("status --check")).isEqualTo("OK: no problems\n");
+        site.probe.tell("set", "indexer_lock:price", "script");
+        assertThat(site.type("status --check").exitCode()).isEqualTo(1);
+        assertThat(site.type("status --check stock").exitCode()).isZero();
+        assertThat(site.type("status --check typo").exitCode()).isEqualTo(3);
     }
 
     @Test
@@ -315,7 +347,7 @@ final class StatusIT extends OneRedis {
         assertEquals("[\"price\"]", status("price").getJsonArray("reindexes").encode());
         assertNull(status("stock").getValue("nextScheduledAt"));
         String text = done("status");
-        assertTrue(text.matches("(?s).*\n\nprice: scheduled for \\d\\d:\\d\\d, in [0-9]+ s\n\nNo node.*"), text);
+        assertTrue(text.matches("(?s).*\n\nprice: scheduled for \\d\\d:\\d\\d, in [0-9]+ s\n"), text);
     }
 
     @Test
@@ -328,8 +360,8 @@ final class StatusIT extends OneRedis {
                 new JsonObject().put("trigger", "t-7").put("source", "cli").put("at", System.currentTimeMillis());
         site.probe.remember("stock", new JsonObject().put("wanted", 1).put("next", asked));
         String text = done("status");
-        assertTrue(text.matches("(?s).*stock +waiting .*; t-7 waits for [0-9]+ s, behind price\n.*"), text);
-        assertFalse(done("status stock").contains("behind"), text);
+        assertTrue(text.matches("(?s).*stock +waiting .*; t-7 queued for [0-9]+ s, behind price\n.*"), text);
+        assertThat(done("status stock")).contains("behind price").doesNotContain("running  web2");
     }
 
     @Test

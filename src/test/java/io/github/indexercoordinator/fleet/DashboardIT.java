@@ -79,6 +79,8 @@ final class DashboardIT {
         page.await("!document.getElementById('details').open && document.activeElement.textContent === 'price'");
         tabTo("document.activeElement.getAttribute('aria-label') === 'Trigger price'");
         page.press("Enter");
+        page.awaitText("#ask-title", "Run price now?");
+        page.press("Enter");
         page.awaitText(PRICE + " .badge", "running on web1");
         tabTo("document.activeElement.id === 'timeline'");
         page.press("ArrowRight");
@@ -128,7 +130,7 @@ final class DashboardIT {
         String run = node.events().first("released", "price").getString("runId");
 
         open(node.url() + "/#/jobs/price");
-        page.awaitText("#details", "failed at ");
+        page.awaitText("#details", "price failed on web1");
         page.click("#details td a");
         page.await("location.hash === '#/jobs/price/runs/%s'".formatted(run));
         page.awaitText("#details [data-fact=State]", "failed, exit code 1");
@@ -150,11 +152,11 @@ final class DashboardIT {
     void whatRedisHasMissedIsNamedUntilItRuns() throws Exception {
         open();
         redis.kill();
-        page.awaitText("#attention-list", "redis does not respond to web1");
+        page.awaitText("#attention-list", "redis is down");
         assertEquals("unavailable", node.request("price", "t-1").getString("reason"));
         redis.start();
-        page.awaitText(PRICE + " .why", "did not run at ");
-        page.await("document.getElementById('attention-list').childElementCount === 0");
+        page.awaitText(PRICE + " .why", "missed a run");
+        page.await("document.querySelector('[data-kind=store-down]') === null");
         node.request("price", "t-2");
         page.awaitText(PRICE + " .badge", "running on web1");
         page.await("document.querySelector('" + PRICE + " .why').textContent === ''");
@@ -165,11 +167,11 @@ final class DashboardIT {
         open();
         node.request("price", "t-1");
         node.command("price").exit(1);
-        page.awaitText(PRICE + " .why", "failed at ");
+        page.awaitText(PRICE + " .why", "price failed on web1");
         redis.kill();
         page.awaitText(PRICE + " .badge", "unknown");
         page.awaitText(PRICE + " .sub", "last run on web1: failed");
-        assertTrue(page.text(PRICE + " .why").startsWith("failed at "), page.text(PRICE));
+        assertTrue(page.text(PRICE + " .why").startsWith("price failed on web1"), page.text(PRICE));
         redis.start();
         page.awaitText(PRICE + " .badge", "failing");
     }
@@ -236,9 +238,9 @@ final class DashboardIT {
 
         page.click(PRICE + " .name");
         page.click("#details .dialog-actions button:nth-child(3)");
-        page.awaitText("#ask-title", "End the run of price on web1?");
+        page.awaitText("#ask-title", "Stop the run of price on web1?");
         page.click("#ask form .dialog-actions button");
-        page.awaitText("#feed .what", "took away the lock of price");
+        page.awaitText("#feed .what", "revoked the lock of price");
         // While the node is down anybody on its host may answer the next request, or serve the next page.
         assertEquals(true, page.value("sent.includes('Proof ') && !sent.includes('not-a-secret')"));
         assertEquals(0, page.value("localStorage.length + sessionStorage.length"));
@@ -267,7 +269,7 @@ final class DashboardIT {
 
         page.awaitText("#past-answer", "web7 was running price, 5 min in");
         page.awaitText("#past-answer", "web8 skipped price");
-        page.awaitText("#past-answer", "web7 was running it, 5 min into its run; 42 s of its lease were left");
+        page.awaitText("#past-answer", "web7 was running it, 5 min into its run; 42 s left on its lease");
         page.await("!document.getElementById('timeline-back').hidden");
         assertEquals(List.of(), page.problems());
     }
@@ -306,7 +308,7 @@ final class DashboardIT {
         JsonObject down =
                 event("store-down", markup, Instant.now()).put("store", markup).put("error", markup);
         fleet.probe().tell("PUBLISH", "indexer:events:store-down", down.encode());
-        page.awaitText("#feed .what", markup + ": " + markup + " does not respond");
+        page.awaitText("#feed .what", markup + ": " + markup + " is down");
         page.awaitText("#feed .what b", markup);
         assertEquals("", page.text("#feed img, #stores img, #timeline img"));
         assertEquals(0, page.value("document.querySelectorAll('main img').length"));
@@ -322,7 +324,7 @@ final class DashboardIT {
             page.awaitText("#connection", "live");
             way.refuse(true);
             way.reset();
-            page.awaitText("#stale", "What you see is from");
+            page.awaitText("#stale", "Last updated at");
             node.request("price", "t-1");
             way.refuse(false);
             page.awaitText("#connection", "live");

@@ -63,7 +63,7 @@ final class DashboardStoryIT {
 
         assertEquals(202, web2.status("POST", "/api/triggers/price?id=t-2"));
         page.awaitText(row("price") + " .badge", "running on web2");
-        page.awaitText(row("price") + " .cell-state", "alive: renewed");
+        page.awaitText(row("price") + " .cell-state", "lease renewed");
         assertEquals("skipped", web1.request("price", "t-3").getString("event"));
         page.awaitText("#feed [data-event=skipped] .what", "web1 skipped price: web2");
     }
@@ -72,7 +72,7 @@ final class DashboardStoryIT {
         web2.process().close();
         page.awaitText(row("price") + " .badge", "running on web1");
         page.awaitText("#feed .what", "web1 runs price: taken over from web2");
-        page.awaitText("#runs-table", "its node was lost");
+        page.awaitText("#runs-table", "its node died");
         page.awaitText("#runs-table", "taken over from web2");
         page.awaitText("#said", "taken over from web2");
         web1.command("price").exit(0);
@@ -81,14 +81,14 @@ final class DashboardStoryIT {
 
     private void aStoreThatIsDown(BrowserPage page, Node web1) throws Exception {
         redis.kill();
-        page.awaitText("[data-store=redis]", "does not respond");
-        page.awaitText("#attention-list", "redis does not respond to web1");
+        page.awaitText("[data-store=redis]", "redis: down");
+        page.awaitText("#attention-list", "redis is down");
         web1.request("search", "t-4");
         page.awaitText(row("search") + " .badge", "running on web1");
         page.awaitText("#runs-table", "MySQL only");
         redis.start();
-        page.awaitText("[data-store=redis]", "redis: responds");
-        page.await("document.getElementById('attention-list').childElementCount === 0");
+        page.awaitText("[data-store=redis]", "redis: up");
+        page.await("document.querySelector('[data-kind=store-down]') === null");
     }
 
     private static String row(String indexer) {

@@ -120,8 +120,7 @@ final class FollowedRunIT {
         assertTrue(
                 said.toString()
                         .matches(
-                                "(?s).*\nprice has been running on web\\d for \\d+ s; it has printed nothing for \\d+ s\n"
-                                        + "  waiting for the lock of /media\n  -> .* release price --force\n.*"),
+                                "(?s).*\nprice is running on web\\d; no output for \\d+ s:\n  waiting for the lock of /media\n.*"),
                 said::toString);
         assertEquals(0, type("logs", "price").get(30, TimeUnit.SECONDS));
         assertTrue(said.toString().contains("Still running, with no output for "), said::toString);

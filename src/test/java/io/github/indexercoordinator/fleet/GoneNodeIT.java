@@ -35,7 +35,12 @@ final class GoneNodeIT {
         fleet.cut(fleet.node("web2"));
         assertEquals("2", fleet.probe().tell("hlen", NODES));
 
-        // One that starts looks at once; the others do so once a minute.
+        // A record's age follows from its remaining lifetime, so this dates web2's last heartbeat back by a minute.
+        String[] record = fleet.probe()
+                .tell("hget", "indexer:history:records:node", "web2")
+                .split(" ", 3);
+        record[1] = Long.toString(Long.parseLong(record[1]) - 60_000);
+        fleet.probe().tell("hset", "indexer:history:records:node", "web2", String.join(" ", record));
         Node fresh = fleet.deploy("web4", Fleet.settings("3s", "price"));
         eventually(
                 "it is missed on the dashboard",

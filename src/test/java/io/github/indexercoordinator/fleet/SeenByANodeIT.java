@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.fleet;
 
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,19 +43,23 @@ final class SeenByANodeIT {
             failing.exit(1);
             node.events().await(id.equals("t-1") ? 1 : 2, "released", "price");
         }
+        eventually(
+                "the node has read both failures",
+                () -> node.http("GET", "/api/status").body().contains("2 times"));
         node.request("stock");
         redis.kill();
         node.events().first("store-down", null);
 
         String text = status(node, "");
-        assertTrue(
-                text.matches(
-                        "(?s)no lock store responds: .*; this is what the node at " + node.url()
-                                + " saw itself\n\nprice failed 2 times in a row since \\S+, last on web1: SQLSTATE\\[HY000] \\*{3} gone away\n.*"),
-                text);
+        assertThat(text)
+                .startsWith("no lock store responds: ")
+                .contains(
+                        "only what the node at " + node.url() + " knows",
+                        "[store-down",
+                        "price failed 2 times in a row, all on web1: SQLSTATE[HY000] *** gone away");
         assertTrue(text.matches("(?s).*\nprice +unknown +- +- +failed on web1 .*"), text);
         assertTrue(text.matches("(?s).*\nsearch +unknown +- +- +none known\n.*"), text);
-        assertTrue(text.matches("(?s).*\nstock +running +web1 +\\d+ s +begun .*"), text);
+        assertTrue(text.matches("(?s).*\nstock +running +web1 +\\d+ s +started .*"), text);
         assertTrue(status(node, " price").contains("\n  SQLSTATE[HY000] *** gone away\n"), status(node, " price"));
 
         JsonObject json = new JsonObject(status(node, " --json price"));
@@ -72,7 +78,7 @@ final class SeenByANodeIT {
         try {
             alone.request("price");
             String text = status(alone, "");
-            assertTrue(text.matches("(?s).*\nprice +running +web1 +\\d+ s +begun .*\nstock +idle .*"), text);
+            assertTrue(text.matches("(?s).*\nprice +running +web1 +\\d+ s +started .*\nstock +idle .*"), text);
             String moment = type(alone, "contention price --at " + Instant.now());
             assertTrue(moment.contains(" web1: price started, run "), moment);
         } finally {

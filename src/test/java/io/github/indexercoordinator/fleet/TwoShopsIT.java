@@ -2,7 +2,7 @@ package io.github.indexercoordinator.fleet;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -50,9 +50,13 @@ final class TwoShopsIT {
             assertTrue(warnings(other).get(0).startsWith("web1 "), warnings(other)::toString);
             assertTrue(warnings(other).get(1).startsWith("web2 "), warnings(other)::toString);
             assertTrue(warnings(other).get(0).contains("give each shop a namespace"), warnings(other)::toString);
-            assertEquals(warnings(other), log.messages(Level.WARN));
-            assertEquals(List.of(), warnings(same));
-            assertEquals(List.of(), warnings(one));
+            eventually("both are logged", () -> log.messages(Level.WARN).containsAll(warnings(other)));
+            for (Node node : List.of(one, same)) {
+                eventually(
+                        node.name() + " names the newcomer",
+                        () -> !warnings(node).isEmpty());
+                assertThat(warnings(node)).singleElement().asString().startsWith("web3 ");
+            }
             isOnTheDashboard(other);
         }
     }

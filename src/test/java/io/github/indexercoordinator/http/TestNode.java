@@ -128,7 +128,7 @@ final class TestNode implements Readiness {
         return new OverviewRoutes(
                 vertx,
                 "web1",
-                List.of(settings("stock"), settings("price")),
+                () -> Map.of("stock", settings("stock"), "price", settings("price")),
                 this::remembered,
                 recent,
                 stores,

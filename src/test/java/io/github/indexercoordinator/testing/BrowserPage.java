@@ -58,6 +58,11 @@ public final class BrowserPage {
         return problems;
     }
 
+    /** Makes this the visible tab. A hidden page does not poll. */
+    public void bringToFront() {
+        devTools.ask("Page.bringToFront");
+    }
+
     /** Goes to an address. */
     public void open(String url) throws Exception {
         devTools.ask("Page.navigate", new JsonObject().put("url", url));
