@@ -18,13 +18,8 @@ public final class FrequentRuns {
         return event.contains(SOURCE_FIELD);
     }
 
-    /** The Redis stream that holds their events in place of the given one. */
-    public static String stream(String regular) {
-        return regular + ":" + SOURCE;
-    }
-
-    /** The Redis stream to which an encoded event is appended. */
-    public static String streamFor(String event, String regular) {
-        return includes(event) ? stream(regular) : regular;
+    /** The Redis stream for one job's frequent runs, named after the main history stream. */
+    public static String stream(String history, String job) {
+        return history + ":" + SOURCE + ":" + job;
     }
 }

@@ -9,9 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 
@@ -29,6 +32,9 @@ public final class RecentEvents implements EventPublisher {
     private final NavigableMap<EventId, Told> events = new TreeMap<>();
     private final Map<String, Boolean> toldHere = new HashMap<>();
     private final Set<Consumer<Told>> followers = new CopyOnWriteArraySet<>();
+    /** Once the memory is full, frequent runs may use only a quarter of it. */
+    private final NavigableSet<EventId> frequent = new TreeSet<>();
+
     private EventId last = EventId.NONE;
     private EventId forgotten = EventId.NONE;
     private int length;
@@ -103,7 +109,7 @@ public final class RecentEvents implements EventPublisher {
 
     /** Whether this process issued the id and still remembers every event after it. */
     public synchronized boolean continuesFrom(EventId seen) {
-        return events.containsKey(seen) || (seen.equals(forgotten) && !seen.equals(EventId.NONE));
+        return (events.containsKey(seen) && !forgotten(seen)) || (seen.equals(forgotten) && !seen.equals(EventId.NONE));
     }
 
     /** The time by the clock that numbers the events. */
@@ -157,11 +163,16 @@ public final class RecentEvents implements EventPublisher {
     private void remember(Told told) {
         events.put(told.id(), told);
         length += told.text().length();
+        if (FrequentRuns.includes(told.text())) {
+            frequent.add(told.id());
+        }
         while (events.size() > Limits.EVENTS || length > Limits.EVENTS_CHARACTERS) {
-            Told oldest = events.pollFirstEntry().getValue();
+            EventId evicted = frequent.size() > Limits.EVENTS / 4 ? frequent.first() : events.firstKey();
+            Told oldest = Objects.requireNonNull(events.remove(evicted));
+            frequent.remove(evicted);
             length -= oldest.text().length();
             toldHere.remove(oldest.identity());
-            forgotten = oldest.id();
+            forgotten = forgotten(evicted) ? forgotten : evicted;
         }
     }
 }

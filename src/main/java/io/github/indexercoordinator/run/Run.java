@@ -99,7 +99,9 @@ final class Run implements Lease.Listener {
             timeout = timers.after(settings.timeout(), () -> stop(RunOutcome.TIMED_OUT));
         }
         host.onContext(plan.begin(), this::next);
-        return over.future().onSuccess(free -> resources.outputs().end(start.id()));
+        return over.future()
+                .onSuccess(free ->
+                        resources.outputs().end(start.id(), start.run().info().source()));
     }
 
     /** Ends its commands before their time; the run is owed then. */

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
@@ -24,6 +25,7 @@ public final class RunOutputs {
         private final OutputTail tail = new OutputTail(Limits.OUTPUT_BYTES);
         private volatile Duration last = clock.now();
         private boolean over;
+        private boolean frequent;
 
         private void add(String line) {
             tail.add(line);
@@ -43,10 +45,11 @@ public final class RunOutputs {
     }
 
     /** The run is over; the one that has been so for longest goes for it. */
-    synchronized void end(String runId) {
+    synchronized void end(String runId, String source) {
         Output output = outputs.remove(runId);
         if (output != null) {
             output.over = true;
+            output.frequent = source.equals(FrequentRuns.SOURCE);
             outputs.put(runId, output);
         }
         List<String> ended = outputs.entrySet().stream()
@@ -54,7 +57,12 @@ public final class RunOutputs {
                 .map(Map.Entry::getKey)
                 .toList();
         if (ended.size() > Limits.OUTPUTS) {
-            outputs.remove(ended.get(0));
+            // Frequent runs may use only a quarter of the space.
+            List<String> frequent = outputs.entrySet().stream()
+                    .filter(each -> each.getValue().frequent)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            outputs.remove((frequent.size() > Limits.OUTPUTS / 4 ? frequent : ended).get(0));
         }
     }
 

@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.testing.VirtualTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,7 +21,7 @@ class RunOutputsTest {
         outputs.begin("long").accept("of a long one");
         for (int run = 0; run <= Limits.OUTPUTS; run++) {
             outputs.begin("run" + run).accept("of " + run);
-            outputs.end("run" + run);
+            outputs.end("run" + run, "http");
         }
 
         assertEquals(Optional.of("of a long one\n"), outputs.of("long"));
@@ -27,6 +29,16 @@ class RunOutputsTest {
         assertEquals(Optional.empty(), outputs.of("run0"));
         assertEquals(Optional.of("of 1\n"), outputs.of("run1"));
         assertEquals(Optional.of("of 100\n"), outputs.of("run100"));
+    }
+
+    @Test
+    void frequentRunsDoNotEvictOtherOutput() {
+        for (int run = 0; run <= 2 * Limits.OUTPUTS; run++) {
+            outputs.begin("run" + run).accept("line");
+            outputs.end("run" + run, run == 0 ? "schedule" : FrequentRuns.SOURCE);
+        }
+        assertThat(outputs.of("run0")).isPresent();
+        assertThat(outputs.of("run1")).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.event.redis;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.EventId;
+import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.LiveEvent;
 import io.github.indexercoordinator.link.RedisScript;
@@ -72,12 +73,17 @@ public record RedisHistory(Function<Request, Future<@Nullable Response>> redis, 
                 runs);
         Future<Boolean> skipsRead =
                 query.skips() ? walk(names.skips(), newest, query.since(), skips) : Future.succeededFuture(true);
-        return Future.all(runsRead, skipsRead)
-                .map(both -> page(
+        // Frequent runs would fill a page that is meant to show all jobs.
+        Found frequent = new Found(query);
+        Future<Boolean> frequentRead = query.indexer()
+                .map(job -> walk(FrequentRuns.stream(names.stream(), job), newest, query.since(), frequent))
+                .orElseGet(() -> Future.succeededFuture(true));
+        List<Found> streams = List.of(runs, skips, frequent);
+        return Future.all(runsRead, skipsRead, frequentRead)
+                .map(read -> page(
                         query,
-                        runsRead.result() && skipsRead.result() && Math.max(runs.scanned, skips.scanned) < maxLength,
-                        runs,
-                        skips));
+                        !read.list().contains(false) && streams.stream().allMatch(found -> found.scanned < maxLength),
+                        streams));
     }
 
     /**
@@ -174,9 +180,9 @@ public record RedisHistory(Function<Request, Future<@Nullable Response>> redis, 
         }
     }
 
-    private static Page page(Query query, boolean whole, Found runs, Found skips) {
-        List<LiveEvent> all = new ArrayList<>(runs.events);
-        all.addAll(skips.events);
+    private static Page page(Query query, boolean whole, List<Found> streams) {
+        List<LiveEvent> all = new ArrayList<>();
+        streams.forEach(found -> all.addAll(found.events));
         all.sort(Comparator.comparing(LiveEvent::id).reversed());
         return Page.of(whole, all, query.limit());
     }

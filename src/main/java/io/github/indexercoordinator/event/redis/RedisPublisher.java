@@ -8,6 +8,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
+import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.event.redis.UntakenEvents.Numbered;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.LinkFailure.Kind;
@@ -117,19 +118,26 @@ public final class RedisPublisher implements EventPublisher {
         if (event instanceof Skipped) {
             return redis.run(
                     PUBLISH,
-                    List.of(names.skips(), names.skipCounts(event.at())),
+                    List.of(stream(event, text, names.skips()), names.skipCounts(event.at())),
                     List.of(channel, text.encode(), limits.get(0), limits.get(1), counted(text)));
         }
         // Whoever may publish can cause rejections, so they do not belong among the runs either.
-        String stream = event instanceof TriggerRejected ? names.skips() : names.stream();
+        String stream = event instanceof TriggerRejected ? names.skips() : stream(event, text, names.stream());
         return redis.run(PUBLISH, List.of(stream), List.of(channel, text.encode(), limits.get(0), limits.get(1)));
     }
 
     private Future<?> run(String indexer, String token, CoordinatorEvent event, JsonObject text) {
         return redis.run(
                 PUBLISH_RUN,
-                List.of(ledgers.apply(indexer), names.stream()),
+                List.of(ledgers.apply(indexer), stream(event, text, names.stream())),
                 List.of(token, event.event(), names.channel(event), text.encode(), limits.get(0), limits.get(1)));
+    }
+
+    private String stream(CoordinatorEvent event, JsonObject text, String regular) {
+        return event.indexer()
+                .filter(job -> FrequentRuns.SOURCE.equals(text.getValue("source")))
+                .map(job -> FrequentRuns.stream(names.stream(), job))
+                .orElse(regular);
     }
 
     private static String counted(JsonObject skipped) {

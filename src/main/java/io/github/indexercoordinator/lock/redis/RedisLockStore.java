@@ -1,10 +1,14 @@
 package io.github.indexercoordinator.lock.redis;
 
 import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.link.HealthCheck;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.link.RedisScript;
 import io.github.indexercoordinator.lock.LockStore;
+import io.github.indexercoordinator.lock.LockStore.Lock;
+import io.github.indexercoordinator.lock.LockStore.View;
+import io.github.indexercoordinator.lock.LockStore.Write;
 import io.vertx.core.Future;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
@@ -98,7 +102,10 @@ public final class RedisLockStore implements LockStore {
                 write.owner(),
                 Long.toString(write.ttl().toMillis()),
                 Long.toString(kept(write).toSeconds())));
-        used.add(keys.history(write.names().get(0)));
+        used.add(write.event()
+                .filter(event -> FrequentRuns.includes(event.json()))
+                .map(event -> FrequentRuns.stream(keys.history(), event.indexer()))
+                .orElseGet(() -> keys.history(write.names().get(0))));
         if (write.names().stream().anyMatch(LockKeys::isChosen)) {
             used.add(keys.held());
         }
