@@ -1,7 +1,7 @@
 <?php
 /**
  * A program that does with Magento's locks what it is told, a line each, and answers by JSON; around the real module, with as much of
- * Magento as that needs. php program.php SOCKET [with_own]
+ * Magento as that needs. php program.php SOCKET [defaults]; with_own is off unless the defaults are requested.
  */
 
 namespace Magento\Framework\Lock {
@@ -44,7 +44,7 @@ namespace Magento\Framework\App {
 
         public function get(string $key, $default = null)
         {
-            return ['indexer_coordinator/socket' => $GLOBALS['argv'][1], 'indexer_coordinator/with_own' => isset($GLOBALS['argv'][2])][$key] ?? $default;
+            return ['indexer_coordinator/socket' => $GLOBALS['argv'][1], 'indexer_coordinator/with_own' => isset($GLOBALS['argv'][2]) ? null : false][$key] ?? $default;
         }
 
         public function isDbAvailable(): bool
@@ -61,7 +61,9 @@ namespace {
     $env = new Magento\Framework\App\DeploymentConfig();
     $settings = new Settings($env);
     $door = new Door($settings);
-    $locks = new Locks(new Magento\Framework\Lock\Proxy(), $settings, $door);
+    ini_set('error_log', $argv[1] . '.log');
+    $own = new Magento\Framework\Lock\Proxy();
+    $locks = new Locks($own, $settings, $door);
 
     while ($line = fgets(STDIN)) {
         $words = explode(' ', trim($line));
@@ -69,6 +71,8 @@ namespace {
             'lock' => $locks->lock($words[1], (int)$words[2]),
             'unlock' => $locks->unlock($words[1]),
             'isLocked' => $locks->isLocked($words[1]),
+            'lockOwn' => $own->lock($words[1], 0),
+            'unlockOwn' => $own->unlock($words[1]),
             'holds' => $door->holds($words[1]),
             'count' => (function () use ($locks, $door, $words) { // for ever; in the second file every number, as soon as it stands in the first
                 while (true) {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.CallerLocale;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
@@ -145,11 +146,11 @@ final class MagentoCommand extends Subcommand {
 
     private void magento(Path directory, String what) throws Exception {
         String program = directory.resolve("bin/magento").toAbsolutePath().toString();
-        int code = new ProcessBuilder(program, what, MODULE)
+        ProcessBuilder builder = new ProcessBuilder(program, what, MODULE)
                 .directory(directory.toFile())
-                .inheritIO()
-                .start()
-                .waitFor();
+                .inheritIO();
+        CallerLocale.restore(builder.environment());
+        int code = builder.start().waitFor();
         if (code != 0) {
             throw new CommandFailure(
                     ExitCode.RUN_FAILED, "bin/magento " + what + " " + MODULE + " failed with exit code " + code);

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento;
 
+import io.github.indexercoordinator.config.CallerLocale;
 import io.github.indexercoordinator.config.Limits;
 import java.io.File;
 import java.io.IOException;
@@ -47,6 +48,7 @@ final class BoundedProcess {
                 builder.environment().put(name, value);
             }
         });
+        CallerLocale.restore(builder.environment());
         Process process = builder.start();
         try {
             return answer(process, command.get(0));

@@ -151,7 +151,7 @@ final class MagentoConfigurationTest {
     void extensionJobInheritsTheInterpreterAndStaysOutOfTheHash() {
         Configuration configuration = load().of("""
         magento: { root: shop, indexCron: true, watch: 1s }
-        indexers: { index_cron: { command: [php8.3, update-views.php], environment: { A: b } } }
+        indexers: { index_cron: { command: [php8.3, update-views.php], env: { A: b } } }
         """);
         IndexerSettings extensions = indexer(configuration, "index_cron_extensions");
         assertThat(extensions.command()).containsExactly("php8.3", "extension-jobs.php");

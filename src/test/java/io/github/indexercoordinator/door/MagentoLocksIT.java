@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.door;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -142,8 +143,8 @@ final class MagentoLocksIT extends DoorSite {
     @Test
     void withTheShopsOwnProviderAServerWithoutANodeExcludesToo() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
-        Process program = php("web1", "with_own");
-        Process other = php("web1", "with_own");
+        Process program = php("web1", "defaults");
+        Process other = php("web1", "defaults");
         assertEquals("true", say(program, "lock CRON_a 0"));
         assertEquals("true", say(program, "lock CRON_a 0"));
         node.close();
@@ -151,6 +152,57 @@ final class MagentoLocksIT extends DoorSite {
         assertEquals("true", say(other, "lock CRON_b 0"));
         assertEquals("true", say(program, "unlock CRON_a"));
         assertEquals("true", say(other, "lock CRON_a 0"));
+    }
+
+    @Test
+    void serversWithAndWithoutTheModuleExcludeEachOther() throws Exception {
+        node("web1", LONG);
+        Process with = php("web1", "defaults");
+        Process without = php("web1");
+        assertThat(say(with, "lock CRON_a 0")).isEqualTo("true");
+        assertThat(say(without, "lockOwn CRON_a")).isEqualTo("false");
+        assertThat(say(without, "lockOwn CRON_b")).isEqualTo("true");
+        assertThat(say(with, "lock CRON_b 0")).isEqualTo("false");
+        assertThat(say(with, "isLocked CRON_b")).isEqualTo("true");
+    }
+
+    @Test
+    void multiThreadedReindexStaysLockedAfterLosingTheShopsLock() throws Exception {
+        node("web1", LONG);
+        Process reindex = php("web1", "defaults");
+        Process other = php("web1", "defaults");
+        for (String step : List.of("lock INDEXERa -1", "unlockOwn INDEXERa", "fork INDEXERa", "isLocked INDEXERa")) {
+            assertThat(say(reindex, step)).as(step).isEqualTo("true");
+        }
+        assertThat(say(other, "isLocked INDEXERa")).isEqualTo("true");
+        assertThat(say(other, "lock INDEXERa 0")).isEqualTo("false");
+        assertThat(say(reindex, "unlock INDEXERa")).isEqualTo("true");
+        assertThat(say(other, "isLocked INDEXERa")).isEqualTo("false");
+    }
+
+    @Test
+    void lockIsFreeOnEveryNodeWhenUnlockReturns() throws Exception {
+        node("web1", LONG);
+        node("web2", LONG);
+        List<Process> programs = List.of(php("web1"), php("web1"), php("web2"));
+        for (int round = 0; round < 200; round++) {
+            Process program = programs.get(round % programs.size());
+            assertThat(say(program, "lock CRON_a 0")).isEqualTo("true");
+            assertThat(say(program, "unlock CRON_a")).isEqualTo("true");
+        }
+    }
+
+    @Test
+    void unlimitedWaitLogsTheUnreachableNodeAndWaitsForIt() throws Exception {
+        Process program = php("web1");
+        tell(program, "lock INDEXERa -1");
+        Path log = Path.of(socket("web1") + ".log");
+        eventually(
+                "the cause is logged",
+                () -> Files.exists(log)
+                        && Files.readString(log).contains("the node is unreachable (No such file or directory)"));
+        node("web1", LONG);
+        assertThat(program.inputReader().readLine()).isEqualTo("true");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.config.TlsSettings;
@@ -12,6 +13,7 @@ import io.github.indexercoordinator.testing.StandInShop;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -96,6 +98,30 @@ final class BacklogsIT {
         assertEquals(price(0, Fault.WORKING_ALONE), look());
         held = true;
         assertEquals(price(0), look());
+    }
+
+    @Test
+    void abandonedIndexerIsAFaultEvenIfItIsNotOnSchedule() throws Exception {
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = 'customer_grid'");
+        assertThat(look())
+                .hasEntrySatisfying(
+                        "customer_grid",
+                        backlog -> assertThat(backlog.text()).contains("working-alone", "indexer:reset"));
+    }
+
+    @Test
+    void watchSeesOnlyViewsThatARunCanAdvance() throws Exception {
+        ShopDatabase database = new ShopDatabase(reads::ask, reads::change, "m2_");
+        Changelogs changelogs = new Changelogs(InstantSource.system());
+        shop.tell("UPDATE @PREFIX@mview_state SET mode = 'enabled'");
+        assertThat(answer(changelogs.pending(database))).isEmpty();
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 3");
+        assertThat(answer(changelogs.pending(database))).isEqualTo(Map.of(PRICE, 0L));
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'suspended'");
+        assertThat(answer(changelogs.pending(database))).isEmpty();
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working'");
+        shop.tell("UPDATE @PREFIX@mview_state SET status = 'suspended'");
+        assertThat(answer(changelogs.pending(database))).isEmpty();
     }
 
     @Test

@@ -1,0 +1,171 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.PhpShop;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The PHP programs of {@code indexCron}, run by real PHP against a fake application. */
+@Tag("slow")
+final class PhpScriptIT {
+    private static final String PRICE = "catalog_product_price";
+    private static final String STOCK = "cataloginventory_stock";
+    private static final String RULE = "catalogrule_rule";
+    private static final int KILLED = 137;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private PhpShop shop;
+
+    @BeforeEach
+    void open(@TempDir Path root) throws Exception {
+        shop = PhpShop.open("php_scripts", root);
+    }
+
+    @CanIgnoreReturnValue
+    private String run(int exitCode, PhpScript script, String... arguments) throws Exception {
+        Process php = new ProcessBuilder(script.command(List.of("php"), List.of(arguments)))
+                .directory(shop.root().toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(php.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(php.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+
+    private void sellOut(int product) throws Exception {
+        shop.database()
+                .tell("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
+        shop.change(STOCK, product);
+    }
+
+    @Test
+    void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {
+        shop.change(PRICE, 7);
+        run(0, PhpScript.UPDATE_VIEWS, "--views-only");
+        assertThat(shop.trace())
+                .containsExactly(
+                        "start store=admin entry=1",
+                        "area crontab",
+                        "load translate",
+                        "cron/index/indexer_update_all_views",
+                        "index catalog_product_price 7",
+                        "purge cat_p_7");
+        assertThat(shop.database().ask("SELECT * FROM m2_flag")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"throw, 0", "always-throw, 1"})
+    void failingViewDoesNotCancelOtherUpdatesOrPurges(String fault, int exitCode) throws Exception {
+        sellOut(1);
+        shop.change("grid_view", 2);
+        shop.set("fault-" + PRICE, fault);
+        assertThat(run(exitCode, PhpScript.UPDATE_VIEWS, "--views-only")).contains(PRICE + ": error: injected");
+        assertThat(shop.trace())
+                .containsSubsequence("purge cat_c_3", "index grid_view 2", "purge grid_2", "purge cat_c_3");
+        assertThat(shop.database().ask("SELECT DISTINCT status FROM m2_mview_state"))
+                .containsExactly("idle");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {STOCK, "after-" + STOCK, "purge", "grid_view", "after-grid_view"})
+    void nextRunCompletesThePurgesOfAKilledRun(String point) throws Exception {
+        sellOut(1);
+        shop.change("grid_view", 2);
+        shop.set("fault-" + point, "kill");
+        run(KILLED, PhpScript.UPDATE_VIEWS);
+        shop.set("trace", "");
+        run(0, PhpScript.UPDATE_VIEWS);
+        assertThat(shop.trace()).contains("purge cat_p_1", "purge cat_c_3", "purge grid_2");
+        shop.set("trace", "");
+        run(0, PhpScript.UPDATE_VIEWS);
+        assertThat(shop.trace()).contains("clean grid_view").noneMatch(line -> line.startsWith("purge"));
+    }
+
+    @Test
+    void exitInAnExtensionIsNotASuccess() throws Exception {
+        shop.change(PRICE, 1);
+        shop.set("fault-" + PRICE, "exit");
+        assertThat(run(255, PhpScript.UPDATE_VIEWS)).contains("before the work was complete");
+    }
+
+    @Test
+    void priceDimensionsRequeueOnlyProductsWhoseAvailabilityChanged() throws Exception {
+        sellOut(1);
+        shop.change(STOCK, 2);
+        shop.database().tell("DELETE FROM m2_price_ws1 WHERE entity_id = 3");
+        shop.change(STOCK, 3);
+        run(0, PhpScript.UPDATE_VIEWS);
+        assertThat(shop.database().ask("SELECT entity_id FROM m2_catalog_product_price_cl"))
+                .containsExactlyInAnyOrder("1", "3");
+    }
+
+    @Test
+    void suspendedIndexerIsNeitherRebuiltNorReportedAsUpdated() throws Exception {
+        shop.setStatus(PRICE, "suspended");
+        shop.setStatus(RULE, "invalid");
+        shop.setStatus("customer_grid", "invalid");
+        shop.change(PRICE, 1);
+        assertThat(run(0, PhpScript.UPDATE_VIEWS))
+                .contains("skipped by Magento")
+                .doesNotContain("indexed");
+        run(0, PhpScript.REINDEX_INVALID, PRICE, RULE, "not_an_indexer");
+        assertThat(shop.trace()).filteredOn(line -> line.startsWith("rebuild")).containsExactly("rebuild " + RULE);
+        assertThat(shop.database().state(PRICE)).isEqualTo("suspended");
+    }
+
+    @Test
+    void failedRebuildBlocksOnlyItsDependents() throws Exception {
+        shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid'");
+        shop.set("fault-rebuild-" + RULE, "throw");
+        run(1, PhpScript.REINDEX_INVALID, PRICE, RULE, STOCK);
+        assertThat(shop.trace()).contains("purge all_" + STOCK).doesNotContain("rebuild " + PRICE);
+    }
+
+    @Test
+    void rebuildKilledBeforeItsPurgeIsRepeated() throws Exception {
+        shop.change(PRICE, 1);
+        shop.change(PRICE, 2);
+        assertThat(run(0, PhpScript.UPDATE_VIEWS, PRICE + "=1")).contains("left to a full reindex");
+        shop.set("fault-purge", "kill");
+        run(KILLED, PhpScript.REINDEX_INVALID, PRICE);
+        assertThat(shop.database().state(PRICE)).isEqualTo("valid");
+        run(0, PhpScript.REINDEX_INVALID, PRICE);
+        assertThat(shop.trace()).contains("purge all_" + PRICE);
+    }
+
+    @Test
+    void magentoDecidesWhichIndexersAreInvalid() throws Exception {
+        shop.setStatus(PRICE, "working");
+        shop.database().tell("DELETE FROM m2_indexer_state WHERE indexer_id = 'customer_grid'");
+        run(0, PhpScript.UPDATE_VIEWS);
+        assertThat(shop.database().state("customer_grid")).isEqualTo("invalid");
+        assertThat(shop.database().state(PRICE)).isEqualTo("working");
+        shop.set("application-lock", "free");
+        run(0, PhpScript.UPDATE_VIEWS);
+        assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
+    }
+
+    @Test
+    void extensionJobsRunOncePerDueMinute() throws Exception {
+        shop.set("schedule-first", "* * * * *");
+        shop.set("schedule-second", "2 * * * *");
+        shop.set("time", "3660");
+        assertThat(run(0, PhpScript.EXTENSION_JOBS)).isEqualTo("first: succeeded\n");
+        assertThat(run(0, PhpScript.EXTENSION_JOBS)).isEmpty();
+        shop.set("time", "3780");
+        shop.set("fault-first", "throw");
+        assertThat(run(1, PhpScript.EXTENSION_JOBS)).contains("first: error", "second: succeeded");
+        shop.set("time", "3840");
+        assertThat(run(0, PhpScript.EXTENSION_JOBS)).isEqualTo("first: succeeded\n");
+    }
+}

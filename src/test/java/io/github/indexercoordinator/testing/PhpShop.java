@@ -1,0 +1,58 @@
+package io.github.indexercoordinator.testing;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The stand-in shop with the fake PHP application of {@code src/test/php/application}, on a Unix socket. */
+public record PhpShop(StandInShop database, Path root) {
+    private static final Path APPLICATION = Path.of("src/test/php/application").toAbsolutePath();
+
+    /** Skips the test if PHP or its MySQL driver is missing. */
+    public static PhpShop open(String name, Path root) throws Exception {
+        assumeTrue(
+                new ProcessBuilder("sh", "-c", "php -m | grep -q pdo_mysql")
+                                .start()
+                                .waitFor()
+                        == 0,
+                "needs php with pdo_mysql");
+        MariadbProcess server = MariadbProcess.shared();
+        StandInShop database = StandInShop.open(server, name, "m2_", 1);
+        PhpShop shop = new PhpShop(database, database.deploy(root).root());
+        database.tell(Files.readString(APPLICATION.resolve("setup.sql")));
+        database.tell("CREATE USER IF NOT EXISTS shop@localhost; GRANT ALL ON %s.* TO shop@localhost".formatted(name));
+        shop.replace("app/etc/env.php", "'" + server.user() + "'", "'shop'");
+        Files.createSymbolicLink(root.resolve("app/bootstrap.php"), APPLICATION.resolve("bootstrap.php"));
+        shop.replace(
+                "app/etc/env.php", "127.0.0.1:" + server.port(), server.socket().toString());
+        shop.replace("vendor/magento/module-customer/etc/indexer.xml", "customer_dummy", "grid_view");
+        shop.set("trace", "");
+        return shop;
+    }
+
+    private void replace(String file, String from, String to) throws IOException {
+        Files.writeString(
+                root.resolve(file), Files.readString(root.resolve(file)).replace(from, to));
+    }
+
+    /** Sets a fault or a setting of the fake application. */
+    public void set(String name, String value) throws IOException {
+        Files.writeString(root.resolve("var").resolve(name), value);
+    }
+
+    /** The application's actions so far, such as {@code purge cat_p_1}. */
+    public List<String> trace() throws IOException {
+        return Files.readAllLines(root.resolve("var/trace"));
+    }
+
+    public void change(String view, int entity) throws Exception {
+        database.tell("INSERT INTO m2_%s_cl (entity_id) VALUES (%d)".formatted(view, entity));
+    }
+
+    public void setStatus(String indexer, String status) throws Exception {
+        database.tell("UPDATE m2_indexer_state SET status = '%s' WHERE indexer_id = '%s'".formatted(status, indexer));
+    }
+}

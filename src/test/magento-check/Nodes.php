@@ -1,0 +1,70 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check;
+
+/** Two nodes with the recommended Magento configuration, and their Redis. */
+final class Nodes
+{
+    /** @var array<string, Process> */
+    private array $running = [];
+    private int $redisPort;
+
+    public function __construct(private string $launcher)
+    {
+        $this->redisPort = Process::freePort();
+        new Process('redis.log', 'redis-server', '--bind', '127.0.0.1', '--port', "$this->redisPort", '--save', '');
+    }
+
+    /** Starts the nodes that are not running. */
+    public function start(): void
+    {
+        $ports = [];
+        foreach (array_diff(['web1', 'web2'], array_keys($this->running)) as $name) {
+            $ports[$name] = Process::freePort();
+            $file = TestShop::WORK . "/$name.yaml";
+            file_put_contents($file, json_encode([
+                'node' => $name,
+                'http' => ['port' => $ports[$name], 'token' => bin2hex(random_bytes(16))],
+                'redis' => ['uris' => ["redis://127.0.0.1:$this->redisPort"]],
+                'magento' => ['root' => getcwd(), 'discover' => true, 'indexCron' => true, 'watch' => '1s'],
+            ], JSON_UNESCAPED_SLASHES));
+            $this->running[$name] = new Process("$name.log", $this->launcher, '-c', $file, 'run');
+        }
+        foreach ($ports as $name => $port) {
+            Process::await($name, fn () => @file_get_contents("http://127.0.0.1:$port/health/ready") !== false);
+        }
+    }
+
+    /** Sends a signal to the node that is running index_cron. */
+    public function stopHolder(int $signal): void
+    {
+        $name = explode(':', $this->redis('GET', 'indexer_lock:index_cron'))[0];
+        $this->running[$name]->stop($signal);
+        unset($this->running[$name]);
+    }
+
+    public function stop(): void
+    {
+        array_map(fn (Process $node) => $node->stop(), $this->running);
+        $this->running = [];
+    }
+
+    public function areIdle(): bool
+    {
+        return $this->redis('KEYS', 'indexer_lock:*') === '';
+    }
+
+    /** @return array{float, float} CPU seconds of the nodes, and of their jobs */
+    public function cpuSeconds(): array
+    {
+        $times = array_map(fn (Process $node): array => $node->cpuSeconds(), $this->running);
+        return [array_sum(array_column($times, 0)), array_sum(array_column($times, 1))];
+    }
+
+    private function redis(string ...$command): string
+    {
+        return Process::run('redis-cli', '-p', "$this->redisPort", ...$command);
+    }
+}

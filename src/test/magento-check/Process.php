@@ -1,0 +1,60 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check;
+
+use RuntimeException;
+
+/** A child process that is stopped when the check exits. */
+final class Process
+{
+    /** @var resource */
+    private $handle;
+
+    public function __construct(string $log, string ...$command)
+    {
+        $output = ['file', TestShop::WORK . "/$log", 'a'];
+        $this->handle = proc_open($command, [['null'], $output, $output], $pipes);
+        register_shutdown_function($this->stop(...));
+    }
+
+    /** Runs a command to completion and returns its output. */
+    public static function run(string ...$command): string
+    {
+        exec(implode(' ', array_map('escapeshellarg', $command)) . ' 2>&1', $lines, $status);
+        if ($status !== 0) {
+            throw new RuntimeException(implode(' ', $command) . " exited with $status:\n" . implode("\n", $lines));
+        }
+        return implode("\n", $lines);
+    }
+
+    public static function await(string $what, callable $condition): void
+    {
+        for ($deadline = time() + 240; !$condition(); usleep(200000)) {
+            if (time() > $deadline) {
+                throw new RuntimeException("Timed out waiting for $what.");
+            }
+        }
+    }
+
+    public static function freePort(): int
+    {
+        return (int) explode(':', stream_socket_get_name(stream_socket_server('tcp://127.0.0.1:0'), false))[1];
+    }
+
+    public function stop(int $signal = SIGTERM): void
+    {
+        if (is_resource($this->handle)) {
+            proc_terminate($this->handle, $signal);
+            proc_close($this->handle);
+        }
+    }
+
+    /** @return array{float, float} CPU seconds of the process, and of its finished children */
+    public function cpuSeconds(): array
+    {
+        $fields = explode(' ', file_get_contents('/proc/' . proc_get_status($this->handle)['pid'] . '/stat'));
+        return [array_sum(array_slice($fields, 13, 2)) / 100.0, array_sum(array_slice($fields, 15, 2)) / 100.0];
+    }
+}

@@ -1,0 +1,177 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check;
+
+use PDO;
+use RuntimeException;
+
+/** The disposable shop in the current directory. Products are addressed by their position, from 0 to 39. */
+final class TestShop
+{
+    public const WORK = 'var/probe';
+    private const PRODUCTS = 40;
+    private const INDEX_TABLES = '/^(catalog_product_index_(price|eav)(_ws\d+)?(_cg\d+)?|cataloginventory_stock_status'
+        . '|catalog_category_product_index_store\d+|catalogrule_product(_price)?|customer_grid_flat)$/';
+
+    /** @var list<int> */
+    public readonly array $products;
+    private PDO $database;
+    private string $prefix;
+
+    public function __construct()
+    {
+        $settings = (require 'app/etc/env.php')['db'];
+        $login = $settings['connection']['default'];
+        $server = str_starts_with($login['host'], '/') ? 'unix_socket' : 'host';
+        $dsn = "mysql:$server={$login['host']};dbname={$login['dbname']}";
+        $this->database = new PDO($dsn, $login['username'], $login['password']);
+        $this->prefix = $settings['table_prefix'] ?? '';
+        $this->products = array_column($this->sql(
+            'SELECT DISTINCT e.entity_id FROM {catalog_product_entity} e JOIN {catalog_category_product}'
+                . " ON product_id = e.entity_id WHERE type_id = 'simple' ORDER BY 1 LIMIT " . self::PRODUCTS
+        ), 'entity_id');
+        if (count($this->products) < self::PRODUCTS) {
+            throw new RuntimeException('The shop needs ' . self::PRODUCTS . ' simple products in categories.');
+        }
+    }
+
+    public function prepare(string $pageCache): void
+    {
+        Process::run('mkdir', '-p', 'app/code/IndexerCoordinator');
+        Process::run('cp', '-r', __DIR__ . '/Probe', 'app/code/IndexerCoordinator');
+        if (empty((require 'app/etc/config.php')['modules']['IndexerCoordinator_Probe'])) {
+            $this->magento('module:enable', 'IndexerCoordinator_Probe');
+            $this->magento('setup:upgrade');
+            $this->magento('setup:di:compile');
+        }
+        $this->magento('setup:config:set', '-n', "--http-cache-hosts=$pageCache");
+        $this->configure(['system/full_page_cache/caching_application' => '2', 'web/seo/use_rewrites' => '0']);
+        $this->magento('indexer:set-mode', 'schedule');
+    }
+
+    /** @param array<string, string> $settings */
+    public function configure(array $settings): void
+    {
+        foreach ($settings as $path => $value) {
+            $this->sql("REPLACE INTO {core_config_data} (path, value) VALUES ('$path', '$value')");
+        }
+        $this->magento('cache:clean', 'config');
+    }
+
+    /** Restores the test products and rebuilds all indexes. */
+    public function reset(): void
+    {
+        foreach (array_keys($this->products) as $product) {
+            $this->setPrice($product, 100);
+            $this->setName($product, "Product $product");
+            $this->setStock($product, 100);
+        }
+        $this->sql("DELETE FROM {flag} WHERE flag_code LIKE 'indexer_coordinator_%'");
+        $this->sql("UPDATE {mview_state} SET status = 'idle'");
+        $this->sql("UPDATE {indexer_state} SET status = 'invalid'");
+        $this->magento('indexer:reindex');
+        $this->cron();
+    }
+
+    /** Runs Magento's index group once, without waiting for the next minute. */
+    public function cron(): void
+    {
+        $this->sql('DELETE FROM {cron_schedule}');
+        $this->sql("INSERT INTO {cron_schedule} (job_code, scheduled_at)
+            VALUES ('indexer_reindex_all_invalid', NOW()), ('indexer_update_all_views', NOW())");
+        $this->magento('cron:run', '--group=index', '--bootstrap=standaloneProcessStarted=1');
+    }
+
+    public function setPrice(int $product, int $price): void
+    {
+        $this->setAttribute($product, 'decimal', 'price', "$price");
+    }
+
+    public function setName(int $product, string $name): void
+    {
+        $this->setAttribute($product, 'varchar', 'name', $name);
+    }
+
+    public function setStock(int $product, int $quantity): void
+    {
+        $id = $this->products[$product];
+        $this->sql("UPDATE {cataloginventory_stock_item} SET qty = $quantity, is_in_stock = $quantity > 0,
+            use_config_manage_stock = 1 WHERE product_id = $id");
+        if ($quantity > 0) {
+            // With multi-source inventory, saving a product raises this status; the indexer never does.
+            $this->sql("UPDATE {cataloginventory_stock_status} SET stock_status = 1 WHERE product_id = $id");
+        }
+    }
+
+    public function setStatus(string $indexer, string $status): void
+    {
+        $this->sql("UPDATE {indexer_state} SET status = '$status', updated = UTC_TIMESTAMP()
+            WHERE indexer_id = '$indexer'");
+    }
+
+    public function indexedPrice(int $product): ?int
+    {
+        foreach (preg_grep('/^catalog_product_index_price/', $this->indexTables()) as $table) {
+            $rows = $this->sql('SELECT price FROM {' . $table . '} WHERE entity_id = ' . $this->products[$product]);
+            if ($rows) {
+                return (int) $rows[0]['price'];
+            }
+        }
+        return null;
+    }
+
+    /** Whether all indexers that are not suspended are up to date. */
+    public function isSettled(): bool
+    {
+        $views = $this->sql("SELECT view_id, version_id FROM {mview_state} WHERE mode = 'enabled'
+            AND view_id NOT IN (SELECT indexer_id FROM {indexer_state} WHERE status = 'suspended')");
+        foreach ($views as ['view_id' => $view, 'version_id' => $version]) {
+            if ($this->sql('SELECT 1 FROM {' . $view . '_cl} WHERE version_id > ' . (int) $version)) {
+                return false;
+            }
+        }
+        return !$this->sql("SELECT 1 FROM {indexer_state} WHERE status IN ('invalid', 'working')");
+    }
+
+    /** @return list<string> all rows of the index and state tables, without generated keys */
+    public function snapshot(): array
+    {
+        $tables = array_fill_keys($this->indexTables(), '*')
+            + ['indexer_state' => 'indexer_id, status', 'mview_state' => 'view_id, mode, status'];
+        $lines = ['environment ' . file_get_contents(self::WORK . '/environment')];
+        foreach ($tables as $table => $columns) {
+            foreach ($this->sql("SELECT $columns FROM {" . $table . '}') as $row) {
+                unset($row['rule_product_id'], $row['rule_product_price_id']);
+                $lines[] = "$table " . json_encode($row);
+            }
+        }
+        return $lines;
+    }
+
+    /** @return list<array<string, mixed>> */
+    public function sql(string $statement): array
+    {
+        $prefixed = preg_replace('/\{(\w+)}/', $this->prefix . '$1', $statement);
+        return $this->database->query($prefixed)->fetchAll(PDO::FETCH_ASSOC);
+    }
+
+    /** @return array<string> */
+    private function indexTables(): array
+    {
+        $unprefixed = fn (array $row): string => substr(current($row), strlen($this->prefix));
+        return preg_grep(self::INDEX_TABLES, array_map($unprefixed, $this->sql('SHOW TABLES')));
+    }
+
+    private function setAttribute(int $product, string $type, string $code, string $value): void
+    {
+        $this->sql('UPDATE {catalog_product_entity_' . $type . "} JOIN {eav_attribute} USING (attribute_id)
+            SET value = '$value' WHERE attribute_code = '$code' AND entity_id = " . $this->products[$product]);
+    }
+
+    private function magento(string ...$arguments): void
+    {
+        Process::run(PHP_BINARY, 'bin/magento', ...$arguments);
+    }
+}

@@ -1,0 +1,97 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Fake;
+
+use ErrorException;
+
+/** The object manager and the cron jobs of the fake application. */
+final class Application
+{
+    private const JOBS = [
+        'indexer_update_all_views' => ['instance' => 'Jobs', 'method' => 'update'],
+        'indexer_reindex_all_invalid' => ['instance' => 'Jobs', 'method' => 'reindex'],
+        'indexer_clean_all_changelogs' => ['instance' => 'Jobs', 'method' => 'clean'],
+        'first' => ['instance' => 'Jobs', 'method' => 'first', 'config_path' => 'schedule-first'],
+        'second' => ['instance' => 'Jobs', 'method' => 'second', 'config_path' => 'schedule-second'],
+    ];
+    private const VIEWS = 'Magento\Framework\Mview\View\CollectionInterface';
+
+    private Storage $storage;
+    private Cache $cache;
+    private Indexing $indexing;
+    /** @var array<string, class-string> */
+    private array $preferences = [];
+
+    /** @param array<string, mixed> $parameters */
+    public static function create(string $root, array $parameters): Stub
+    {
+        Storage::trace("start store={$parameters['MAGE_RUN_CODE']} entry={$parameters['custom_entry_point']}");
+        $_SERVER['REQUEST_TIME'] = (int) Storage::setting('time') ?: time();
+        $shop = new self();
+        $shop->storage = new Storage();
+        $shop->cache = new Cache($shop->storage);
+        $shop->indexing = new Indexing($shop->storage, $shop->cache);
+        return new Stub(getObjectManager: new Stub(
+            get: $shop->make(...),
+            create: $shop->make(...),
+            configure: fn ($configuration) => $shop->preferences += $configuration['preferences'] ?? [],
+        ));
+    }
+
+    public function handler(int $level, string $message): never
+    {
+        throw new ErrorException($message, 0, $level);
+    }
+
+    /** @param array<string, object> $arguments */
+    private function make(string $type, array $arguments = []): object
+    {
+        if (isset($this->preferences[$type])) {
+            return new $this->preferences[$type]();
+        }
+        return match (basename(strtr($type, '\\', '/'))) {
+            'DeploymentConfig' => new Stub(get: fn ($key, $default) => $default),
+            'State' => new Stub(setAreaCode: fn ($area) => Storage::trace("area $area")),
+            'AreaList' => new Stub(getArea: new Stub(load: fn ($part) => Storage::trace("load $part"))),
+            'ConfigLoaderInterface' => new Stub(load: []),
+            'ConfigInterface' => new Stub(getJobs: ['index' => self::JOBS], getIndexers: Indexing::INDEXERS),
+            'ScopeConfigInterface' => new Stub(getValue: Storage::setting(...)),
+            'ManagerInterface' => new Stub(dispatch: fn ($event, $data) => Storage::trace($data['job_name'])),
+            'LoggerInterface' => new Stub(critical: null),
+            'LockManagerInterface' => new Stub(lock: true, unlock: true),
+            'ResourceConnection' => $this->storage->resource(),
+            'FlagManager' => $this->storage->flags(),
+            'CacheContext', 'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->service(),
+            'IndexerInterface' => new Stub(load: $this->indexing->indexer(...)),
+            'CollectionInterface' => new Stub(getItemsByColumnValue: array_map(
+                $this->indexing->view(...),
+                array_column(Indexing::INDEXERS, 'view_id')
+            )),
+            'DependencyInfoProviderInterface' => new Stub(
+                getIndexerIdsToRunBefore: fn ($id) => Indexing::INDEXERS[$id]['dependencies'] ?? [],
+                getIndexerIdsToRunAfter: fn ($id) => $id === 'catalogrule_rule' ? ['catalog_product_price'] : [],
+            ),
+            'DimensionCollectionFactory' => new Stub(create: [['ws1']]),
+            'TableMaintainer' => new Stub(getMainTableByDimensions: fn ($dimensions) => "m2_price_$dimensions[0]"),
+            'Processor' => new Stub(indexers: array_keys($arguments['config']->getIndexers())),
+            'Schedule' => new Schedule(),
+            'Jobs' => $this->jobs($arguments['processor'] ?? null),
+        };
+    }
+
+    private function jobs(?Stub $processor): Stub
+    {
+        $views = fn () => $this->make(self::VIEWS)->getItemsByColumnValue('group', 'indexer');
+        return new Stub(
+            update: fn () => $this->cache->around(fn () => array_map($this->indexing->update(...), $views())),
+            clean: fn () => array_map(fn ($view) => Storage::trace("clean {$view->getId()}"), $views()),
+            reindex: fn () => $this->cache->around(
+                fn () => array_map($this->indexing->rebuildIfInvalid(...), $processor->indexers())
+            ),
+            first: fn () => $this->storage->fault('first'),
+            second: null,
+        );
+    }
+}

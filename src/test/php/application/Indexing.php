@@ -1,0 +1,116 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Fake;
+
+/** Four indexers and their views. The price index is in a dimension table. */
+final class Indexing
+{
+    public const INDEXERS = [
+        'catalogrule_rule' => ['view_id' => 'catalogrule_rule'],
+        'cataloginventory_stock' => ['view_id' => 'cataloginventory_stock'],
+        'catalog_product_price' => ['view_id' => 'catalog_product_price', 'dependencies' => ['catalogrule_rule']],
+        'customer_grid' => ['view_id' => 'grid_view'],
+    ];
+
+    public function __construct(private Storage $storage, private Cache $cache)
+    {
+    }
+
+    public function indexer(string $id): Stub
+    {
+        $column = fn ($name) => $this->storage->query(
+            "SELECT $name FROM m2_indexer_state WHERE indexer_id = '$id'"
+        )[0] ?? null;
+        $abandoned = $column('status') === 'working' && Storage::setting('application-lock') === 'free';
+        $status = $abandoned ? 'invalid' : $column('status') ?? 'invalid';
+        return new Stub(
+            getTitle: $id,
+            getStatus: $status,
+            isValid: $status === 'valid',
+            isInvalid: $status === 'invalid',
+            getState: new Stub(
+                getId: $column('state_id'),
+                getUpdated: $column('updated'),
+                getData: $column,
+                getStatus: $status,
+                setStatus: fn ($next) => new Stub(save: fn () => $this->setStatus($id, $next)),
+                save: fn () => $this->storage->query("INSERT INTO m2_indexer_state (indexer_id) VALUES ('$id')"),
+            ),
+        );
+    }
+
+    public function view(string $id): Stub
+    {
+        $column = fn ($name) => $this->storage->query("SELECT $name FROM m2_mview_state WHERE view_id = '$id'")[0];
+        return new Stub(
+            getId: $id,
+            isEnabled: fn () => $column('mode') === 'enabled',
+            isIdle: fn () => $column('status') === 'idle',
+            getState: new Stub(loadByView: new Stub(getVersionId: fn () => (int) $column('version_id'))),
+            getChangelog: new Stub(
+                getName: "{$id}_cl",
+                getColumnName: 'entity_id',
+                getVersion: fn () => (int) $this->storage->query("SELECT MAX(version_id) FROM m2_{$id}_cl")[0],
+                getList: fn ($from, $to) => $this->storage->query(
+                    "SELECT DISTINCT entity_id FROM m2_{$id}_cl WHERE version_id > $from AND version_id <= $to"
+                ),
+            ),
+        );
+    }
+
+    public function rebuildIfInvalid(string $id): void
+    {
+        if ($this->indexer($id)->isInvalid()) {
+            $this->storage->fault("rebuild-$id");
+            Storage::trace("rebuild $id");
+            $this->cache->register(["all_$id"]);
+            $this->setStatus($id, 'valid');
+        }
+    }
+
+    public function update(Stub $view): void
+    {
+        $id = $view->getId();
+        if ($this->indexer($id)->getStatus() === 'suspended') {
+            return;
+        }
+        $head = $view->getChangelog()->getVersion();
+        $changed = $view->getChangelog()->getList($view->getState()->loadByView()->getVersionId(), $head);
+        $set = fn ($change) => $this->storage->query(
+            "UPDATE m2_mview_state SET $change, updated = UTC_TIMESTAMP() WHERE view_id = '$id'"
+        );
+        $set("status = 'working'");
+        try {
+            $this->cache->around(function () use ($id, $changed): void {
+                array_map(fn ($entity) => $this->index($id, $entity), $changed);
+                $this->storage->fault($id);
+            });
+        } finally {
+            $set("status = 'idle'");
+        }
+        $set("version_id = $head");
+        $this->storage->fault("after-$id");
+    }
+
+    private function index(string $view, int $entity): void
+    {
+        Storage::trace("index $view $entity");
+        if ($view !== 'cataloginventory_stock') {
+            $this->cache->register([$view === 'grid_view' ? "grid_$entity" : "cat_p_$entity"]);
+            return;
+        }
+        // The stock view purges only if it changes the index, so repeating it purges nothing.
+        $this->storage->query("UPDATE m2_cataloginventory_stock_status SET stock_status = source_status
+            WHERE product_id = $entity");
+        if ($this->storage->query('SELECT ROW_COUNT()')[0] > 0) {
+            $this->cache->register(["cat_p_$entity", 'cat_c_3']);
+        }
+    }
+
+    private function setStatus(string $id, string $status): void
+    {
+        $this->storage->query("UPDATE m2_indexer_state SET status = '$status' WHERE indexer_id = '$id'");
+    }
+}

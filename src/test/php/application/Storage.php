@@ -1,0 +1,87 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Fake;
+
+use PDO;
+use RuntimeException;
+
+/** The stand-in shop's database, and the files through which a test controls and observes the fake application. */
+final class Storage
+{
+    private PDO $database;
+
+    public function __construct()
+    {
+        $login = (require 'app/etc/env.php')['db']['connection']['default'];
+        $server = str_starts_with($login['host'], '/') ? 'unix_socket' : 'host';
+        $this->database = new PDO("mysql:$server={$login['host']};dbname={$login['dbname']}", $login['username']);
+    }
+
+    /**
+     * @param list<mixed> $values
+     * @return list<mixed> the first column
+     */
+    public function query(string $sql, array $values = []): array
+    {
+        $statement = $this->database->prepare($sql);
+        $statement->execute($values);
+        return $statement->fetchAll(PDO::FETCH_COLUMN);
+    }
+
+    public function resource(): Stub
+    {
+        return new Stub(getTableName: fn ($name) => "m2_$name", getConnection: new Stub(
+            query: $this->query(...),
+            fetchCol: $this->query(...),
+            getTransactionLevel: fn () => (int) $this->database->inTransaction(),
+            rollBack: fn () => $this->query('ROLLBACK'),
+            isTableExists: fn ($table) => (bool) $this->query('SHOW TABLES LIKE ?', [$table]),
+            insertArray: fn ($table, $columns, $ids) => $this->query(
+                "INSERT INTO $table ($columns[0]) VALUES (" . implode('), (', $ids) . ')'
+            ),
+        ));
+    }
+
+    public function flags(): Stub
+    {
+        $row = 'FROM m2_flag WHERE flag_code = ?';
+        return new Stub(
+            getFlagData: fn ($code) => json_decode($this->query("SELECT flag_data $row", [$code])[0] ?? 'null', true),
+            saveFlag: fn ($code, $data) => $this->query('REPLACE m2_flag VALUES (?, ?)', [$code, json_encode($data)]),
+            deleteFlag: fn ($code) => $this->query("DELETE $row", [$code]),
+        );
+    }
+
+    public static function trace(string $line): void
+    {
+        file_put_contents('var/trace', "$line\n", FILE_APPEND);
+    }
+
+    public static function setting(string $name): string
+    {
+        return is_file("var/$name") ? file_get_contents("var/$name") : '';
+    }
+
+    /** Injects the fault that is set for a point. Only "always-throw" applies more than once. */
+    public function fault(string $point): void
+    {
+        $fault = self::setting("fault-$point");
+        while ($fault === 'hold' && self::setting('release') === '') {
+            usleep(20000);
+        }
+        if ($fault === '' || $fault === 'hold') {
+            return;
+        }
+        if ($fault !== 'always-throw') {
+            unlink("var/fault-$point");
+        }
+        $this->query('START TRANSACTION');
+        match ($fault) {
+            'kill' => posix_kill(getmypid(), SIGKILL),
+            'exit' => exit(0),
+            default => throw new RuntimeException("injected at $point"),
+        };
+    }
+}

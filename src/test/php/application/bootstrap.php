@@ -1,0 +1,32 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Fake;
+
+// Replaces Magento's app/bootstrap.php. Every Magento type becomes an alias of one of the fakes in this directory.
+define('BP', getcwd());
+spl_autoload_register(static function (string $class): void {
+    $name = basename(strtr($class, '\\', '/'));
+    if (str_starts_with($class, __NAMESPACE__)) {
+        require __DIR__ . "/$name.php";
+        return;
+    }
+    class_alias(match ($name) {
+        'Bootstrap', 'ErrorHandler' => Application::class,
+        'CollectionInterface', 'ConfigInterface' => AnyInterface::class,
+        default => Stub::class,
+    }, $class);
+});
+
+// Type checks do not invoke the autoloader.
+array_map('class_exists', [
+    'Magento\Framework\App\ResourceConnection',
+    'Magento\Framework\FlagManager',
+    'Magento\Framework\Indexer\CacheContext',
+    'Magento\Framework\Indexer\IndexerInterface',
+    'Magento\Framework\Mview\ViewInterface',
+    'Magento\Framework\ObjectManagerInterface',
+    'Magento\Indexer\Model\Indexer\DeferredCacheCleaner',
+    'Magento\Indexer\Model\Indexer\DeferredCacheContext',
+]);
