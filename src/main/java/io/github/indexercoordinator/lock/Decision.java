@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +90,8 @@ public final class Decision {
             return new Answer(Kind.GIVEN_UP, abandoned.get(), true, List.of());
         }
         Answer answer = decideTriggers(ledger, asks, sight, terms, token);
-        if (!terms.atMostOnce()) {
+        // With Redlock, the lock's holder may be running the trigger of our partial grant, so that mark must stay.
+        if (!terms.atMostOnce() || sight.indexerTaken()) {
             return answer;
         }
         Ledger next = answer.granted() ? AtMostOnce.mark(answer.ledger()) : AtMostOnce.withdraw(answer.ledger(), token);
@@ -227,17 +229,24 @@ public final class Decision {
         if (ours && need <= last.fence()) {
             return last; // its beginning was not confirmed: the same run begins now
         }
+        boolean retracted = showsSettledRun(ledger);
         // An exec or socket lock that got in first has a larger fence, but did not answer the queued trigger.
-        boolean queued = ledger.wanted() > last.fence() || last.info().kind() != RunKind.JOB;
+        boolean queued = ledger.wanted() > last.fence() || last.info().kind() != RunKind.JOB || retracted;
         Ledger.Request by =
                 asked.orElseGet(() -> queued ? ledger.next() : last.info().request());
-        RunInfo info = unfinished(ledger) && !ours
+        RunInfo info = unfinished(ledger) && !ours && !retracted
                 ? last.info().repeatedBy(terms.node(), by, last, clock)
                 : RunInfo.begun(terms.node(), by, ledger.owed() ? Reason.QUEUED : Reason.TRIGGER, clock);
         int failedAttempts = Retry.accepted(ledger).map(Retry::attempt).orElse(0);
         info = info.withAttempt(Math.max(info.attempt(), failedAttempts + 1));
         long fence = Math.max(clock, Math.max(last.fence() + 1, need));
         return new LastRun(fence, token, ours ? last.tries() : last.tries() + 1, info.after(last.info()));
+    }
+
+    /** After a retracted grant, {@code last} describes the run before it, which the next run does not repeat. */
+    private static boolean showsSettledRun(Ledger ledger) {
+        String outcome = ledger.last().info().outcome();
+        return !outcome.isEmpty() && (!RunOutcome.isCutShort(outcome) || AtMostOnce.lastFailureWasAbandoned(ledger));
     }
 
     /** Whether the last run has not done what is wanted. An {@code exec} never does: its command is another. */

@@ -48,7 +48,9 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
 
     /** This run did not happen: people are shown the one before it, if that has ended. */
     LastRun neverBegan(LastRun before, long at) {
-        return before.info.endedAt() > 0 ? new LastRun(fence, token, 0, before.info) : ended(INTERRUPTED, "", at);
+        return before.info.endedAt() > 0
+                ? new LastRun(fence, token, 0, before.info)
+                : new LastRun(fence, token, 0, info.withAttempt(info.attempt() - 1)).ended(INTERRUPTED, "", at);
     }
 
     LastRun givenUp(long at) {

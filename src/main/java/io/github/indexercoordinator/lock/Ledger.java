@@ -122,10 +122,10 @@ public record Ledger(
         return fence > wanted ? new Ledger(last, fence, settled, by, pause, ids, fields) : this;
     }
 
-    /** A run begins. */
+    /** A run begins. Its trigger is kept in {@code next}, because an exec or a retraction may replace {@code last}. */
     Ledger begun(LastRun run) {
         long owed = Math.max(wanted, run.fence());
-        return new Ledger(run, owed, settled, Request.NONE, pause, ids, RunStats.archiveLastRun(this).fields);
+        return new Ledger(run, owed, settled, run.info().request(), pause, ids, RunStats.archiveLastRun(this).fields);
     }
 
     /** A run begins that wants nothing and settles nothing: that of {@code exec}. */

@@ -19,6 +19,8 @@ final class Checker {
     /** A message that all nodes hear counts as heard 60 ms earlier; the nodes' clocks have steps. */
     private static final long GRACE = 90 * MS;
 
+    final PolicyChecker policies;
+
     private final World world;
     private final Fleet fleet;
     private final List<Server> servers;
@@ -28,6 +30,7 @@ final class Checker {
     private final List<Asked> triggers = new ArrayList<>();
     private final Map<String, Command> largestFence = new HashMap<>();
     private final Map<String, Long> orphans = new HashMap<>();
+    private final Set<String> abandonedRuns = new HashSet<>();
     private int faults;
 
     Checker(World world, Fleet fleet, List<Server> servers, Tenures tenures, Findings findings) {
@@ -36,6 +39,8 @@ final class Checker {
         this.servers = servers;
         this.tenures = tenures;
         this.findings = findings;
+        servers.forEach(server -> server.onAbandoned = this::abandoned);
+        policies = new PolicyChecker(world, fleet, servers, findings);
     }
 
     Stream<Command> commands() {
@@ -55,6 +60,7 @@ final class Checker {
 
     /** Nothing that was asked for before now need come of it. */
     void excuse(String indexer) {
+        policies.excuse(indexer);
         triggers.stream().filter(trigger -> trigger.indexer.equals(indexer)).forEach(trigger -> trigger.excused = true);
     }
 
@@ -68,7 +74,8 @@ final class Checker {
         commands.stream().filter(Command::works).forEach(other -> overlap(other, next));
         if (!next.exec) {
             fence(next);
-            if (triggers.stream().noneMatch(asked -> asked.indexer.equals(next.indexer) && !done(asked, 0))) {
+            if (!fleet.followsUp()
+                    && triggers.stream().noneMatch(asked -> asked.indexer.equals(next.indexer) && !done(asked, 0))) {
                 findings.note(faults == 0 ? "unneeded run, without a fault" : "unneeded run");
             }
         }
@@ -81,6 +88,18 @@ final class Checker {
         findings.count("resumed runs");
         if (fence != command.fence) {
             findings.note("FAULT resumed with a different fence");
+        }
+    }
+
+    /** A store has recorded that the job's run with this fencing token is abandoned, which answers its triggers. */
+    private void abandoned(String indexer, long fence) {
+        if (abandonedRuns.add(indexer + fence)) {
+            boolean started = commands.stream().anyMatch(run -> run.indexer.equals(indexer) && run.fence == fence);
+            findings.count(started ? "abandoned runs" : "abandoned before the command started");
+            if (faults == 0 && !started) {
+                findings.note("FAULT run abandoned without a fault");
+            }
+            excuse(indexer);
         }
     }
 
@@ -182,6 +201,7 @@ final class Checker {
     // ---- at the end
 
     void end(List<Node> nodes) {
+        policies.end();
         triggers.stream().filter(asked -> asked.accepted && !asked.excused).forEach(this::mustBeDone);
         for (Node node : nodes) {
             for (String indexer : Schedule.INDEXERS) {

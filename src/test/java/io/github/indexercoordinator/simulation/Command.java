@@ -18,6 +18,7 @@ final class Command implements GuardedProcess {
     final long startedAt;
     long endedAt = -1;
     boolean byItself;
+    int exitCode;
     /** When every store was told of its end. */
     private final World world;
 
@@ -77,7 +78,9 @@ final class Command implements GuardedProcess {
     }
 
     private void reportEnd() {
-        world.at(world.now(), () -> node.run(life, () -> ended.tryComplete(new Ending(byItself ? 0 : 143, byItself))));
+        world.at(
+                world.now(),
+                () -> node.run(life, () -> ended.tryComplete(new Ending(byItself ? exitCode : 143, byItself))));
     }
 
     private void guard() {

@@ -2,7 +2,13 @@ package io.github.indexercoordinator.simulation;
 
 import static io.github.indexercoordinator.simulation.World.MS;
 
+import io.github.indexercoordinator.config.JobPolicy;
+import io.github.indexercoordinator.config.NodeSelector;
+import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.config.Secret;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a schedule is about.
@@ -35,6 +41,12 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis+mysql,exec"),
             of("redis+mysql!,queue,exec,resume"),
             of("redis+mysql,queue,jump"),
+            of("redis,once"),
+            of("mysql,queue,once"),
+            of("redis+mysql!,queue,exec,once"),
+            of("redlock3,queue,once"),
+            of("mysql,follow"),
+            of("redis+mysql!,queue,follow"),
             of("redlock3"),
             of("redlock3,queue"),
             of("redlock5,queue,exec,resume"),
@@ -49,6 +61,29 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
                 name.contains("queue"),
                 3,
                 name.contains("calm") ? 0 : STORM);
+    }
+
+    /** Whether jobs have {@code onInterrupt: fail}, except on node 0, which has an older configuration. */
+    boolean atMostOnce() {
+        return name.contains("once");
+    }
+
+    /** Whether job a often fails and is retried, and job b follows it on two of the nodes. */
+    boolean followsUp() {
+        return name.contains("follow");
+    }
+
+    JobPolicy policy(String job, int node) {
+        boolean dependent = followsUp() && job.equals("b");
+        return new JobPolicy(
+                JobPolicy.DEFAULT.waitForChildren(),
+                atMostOnce() && node > 0 ? OnInterrupt.FAIL : OnInterrupt.REPEAT,
+                atMostOnce() || followsUp() ? List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)) : List.of(),
+                Duration.ZERO,
+                dependent ? List.of("a") : List.of(),
+                dependent ? new NodeSelector(List.of("n0", "n1")) : NodeSelector.ALL,
+                Optional.empty(),
+                Secret.NONE);
     }
 
     /** Whether a majority decides. */

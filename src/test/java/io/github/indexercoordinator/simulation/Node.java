@@ -10,11 +10,13 @@ import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.FanOutPublisher;
 import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.followup.FollowUpLoop;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.Memory;
@@ -26,6 +28,7 @@ import io.github.indexercoordinator.run.LockTarget;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunResources;
+import io.github.indexercoordinator.run.RunSlots;
 import io.github.indexercoordinator.run.WorkHost;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
@@ -127,6 +130,16 @@ final class Node {
         indexers = made;
         links.stream().map(Link::server).filter(server -> server.announces).forEach(this::unsubscribed);
         made.values().forEach(Indexer::start);
+        if (fleet.followsUp()) {
+            new FollowUpLoop(
+                            "n" + id,
+                            new LockOperations(stores()),
+                            trigger -> indexer(trigger.indexer()).trigger(trigger, decision -> {}),
+                            timers(),
+                            wallClock(),
+                            Duration.ofSeconds(3))
+                    .watch(Schedule.INDEXERS.stream().map(this::settings).toList());
+        }
         running().filter(this::survivesRestart).toList().forEach(this::resume);
     }
 
@@ -192,19 +205,20 @@ final class Node {
 
     private IndexerSettings settings(String indexer) {
         return new IndexerSettings(
-                indexer,
-                List.of("true"),
-                "/",
-                Duration.ZERO,
-                Duration.ofMillis(Fleet.TTL / MS),
-                Duration.ofMillis(Fleet.HEARTBEAT / MS),
-                Duration.ofMillis(50),
-                KILL_GRACE,
-                Map.of(),
-                List.of("g"),
-                fleet.queue() ? WhenBusy.QUEUE : WhenBusy.SKIP,
-                Optional.empty(),
-                0);
+                        indexer,
+                        List.of("true"),
+                        "/",
+                        Duration.ZERO,
+                        Duration.ofMillis(Fleet.TTL / MS),
+                        Duration.ofMillis(Fleet.HEARTBEAT / MS),
+                        Duration.ofMillis(50),
+                        KILL_GRACE,
+                        Map.of(),
+                        List.of("g"),
+                        fleet.queue() ? WhenBusy.QUEUE : WhenBusy.SKIP,
+                        Optional.empty(),
+                        0)
+                .withPolicy(fleet.policy(indexer, id));
     }
 
     private RunResources resources() {
@@ -228,7 +242,15 @@ final class Node {
                 line -> line,
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
-                JobPeers.none());
+                peers());
+    }
+
+    private JobPeers peers() {
+        JobPeers none = JobPeers.none();
+        return fleet.followsUp()
+                ? new JobPeers(
+                        new RunSlots(() -> 1), job -> job.equals("a") ? List.of("b") : List.of(), none.liveNodes())
+                : none;
     }
 
     private EventPublisher publisher(EventJson json) {
@@ -236,6 +258,8 @@ final class Node {
         all.add((event, announced) -> {
             if (event instanceof CoordinatorEvent.Skipped skipped && skipped.reason() == SkipReason.GIVEN_UP) {
                 checker.excuse(skipped.indexerId());
+            } else if (event instanceof CoordinatorEvent.Released released) {
+                checker.policies.released(released);
             }
         });
         links.stream().filter(Link::announces).forEach(link -> all.add(new Publisher(json, link)));
@@ -286,6 +310,10 @@ final class Node {
                 command.streams() == GuardedCommand.Streams.INHERITED,
                 first);
         checker.started(started);
+        if (!started.exec) {
+            started.exitCode = fleet.followsUp() && started.indexer.equals("a") && world.chance(0.5) ? 1 : 0;
+            checker.policies.started(started, environment.getOrDefault("INDEXER_TRIGGER_ID", ""));
+        }
         if (survivesRestart(started) && world.chance(0.5)) {
             after(world.upTo(2000 * MS), this::restart);
         }

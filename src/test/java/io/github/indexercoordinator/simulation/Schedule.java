@@ -79,8 +79,9 @@ final class Schedule {
 
     private void triggers() {
         for (int i = world.random.nextInt(12); i >= 0; i--) {
-            Asked first =
-                    new Asked(INDEXERS.get(world.random.nextInt(INDEXERS.size())), world.chance(0.5) ? "t" + i : null);
+            Asked first = new Asked(
+                    INDEXERS.get(world.random.nextInt(INDEXERS.size())),
+                    world.chance(0.5) || fleet.atMostOnce() ? "t" + i : null);
             boolean broadcast = fleet.redis() > 0 && world.chance(0.8);
             long at = world.upTo(Fleet.SPAN);
             world.at(at, () -> ask(first, broadcast));
@@ -89,7 +90,8 @@ final class Schedule {
                 world.at(at + later, () -> send(first, broadcast));
             }
             if (world.chance(0.4)) {
-                world.at(at + world.upTo(3000 * MS), () -> ask(new Asked(first.indexer, null), broadcast));
+                Asked second = new Asked(first.indexer, fleet.atMostOnce() ? "u" + i : null);
+                world.at(at + world.upTo(3000 * MS), () -> ask(second, broadcast));
             }
         }
     }

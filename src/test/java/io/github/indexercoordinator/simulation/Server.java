@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A lock store's server: remembers and compares, has a clock of its own, and can be down, frozen, read-only, or forget. */
@@ -43,6 +44,8 @@ final class Server {
     final Set<String> contradicted = new HashSet<>();
     /** Receives the job whenever this server applies a revocation. */
     Consumer<String> onRevocation = job -> {};
+    /** Receives the job and the settled fencing token whenever this server stores an abandoned run. */
+    BiConsumer<String, Long> onAbandoned = (job, fence) -> {};
 
     private final World world;
     private final List<String> indexers;
@@ -87,6 +90,9 @@ final class Server {
 
     View write(Write write) {
         View view = memory.write(write).result();
+        if (view.applied() && write.next().contains("onInterrupt: fail")) {
+            onAbandoned.accept(write.names().get(0), new JsonObject(write.next()).getLong("settled", 0L));
+        }
         if (view.applied() && OwnerToken.revoked(write.owner())) {
             onRevocation.accept(write.names().get(0));
         }

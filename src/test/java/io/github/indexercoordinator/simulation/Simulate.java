@@ -1,9 +1,13 @@
 package io.github.indexercoordinator.simulation;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.github.indexercoordinator.run.Indexer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.slf4j.LoggerFactory;
 
 /** Runs many schedules, and says what was found; or tells one. */
 final class Simulate {
@@ -48,6 +52,17 @@ final class Simulate {
 
     /** What is found in so many schedules; on all cores. */
     static Findings found(Fleet fleet, long first, long schedules) {
+        // Thousands of runs are abandoned on purpose, and each would log an error.
+        Logger jobLog = (Logger) LoggerFactory.getLogger(Indexer.class);
+        jobLog.setLevel(Level.OFF);
+        try {
+            return runAll(fleet, first, schedules);
+        } finally {
+            jobLog.setLevel(null);
+        }
+    }
+
+    private static Findings runAll(Fleet fleet, long first, long schedules) {
         Findings all = new Findings();
         LongStream.range(0, (schedules + AT_ONCE - 1) / AT_ONCE)
                 .parallel()

@@ -24,11 +24,13 @@ final class SimulationTest {
     @MethodSource("fleets")
     void nothingHappensThatMustNot(Fleet fleet) {
         // Each of the servers costs time.
-        int schedules = fleet.redlock() ? SCHEDULES / 4 : SCHEDULES;
+        int schedules = fleet.redlock() || fleet.atMostOnce() || fleet.followsUp() ? SCHEDULES / 4 : SCHEDULES;
         Findings found = Simulate.found(fleet, 1, schedules);
         assertEquals(List.of(), found.faults());
         assertEquals(schedules, found.of("schedules"));
         assertThat(found.of("resumed runs") > 0).isEqualTo(fleet.resumes());
+        assertThat(found.of("abandoned runs") > 0).isEqualTo(fleet.atMostOnce());
+        assertThat(found.of("retries") > 0).isEqualTo(fleet.followsUp());
         CEILINGS.forEach((prefix, percent) -> assertThat(100 * found.startingWith(prefix))
                 .as("%s: %s", prefix, found.lines())
                 .isLessThanOrEqualTo((long) percent * schedules));
