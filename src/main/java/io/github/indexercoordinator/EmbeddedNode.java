@@ -9,7 +9,6 @@ import io.github.indexercoordinator.guard.GuardLauncher;
 import io.github.indexercoordinator.guard.GuardTools;
 import io.github.indexercoordinator.http.TokenFile;
 import io.github.indexercoordinator.magento.MagentoInstallations;
-import io.github.indexercoordinator.node.Deployments;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.time.BootClock;
@@ -20,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +36,7 @@ public final class EmbeddedNode {
     private final Vertx vertx;
     private final NodeVerticle verticle;
     private final String deployment;
+    private @Nullable Future<Void> closed;
 
     private EmbeddedNode(Vertx vertx, NodeVerticle verticle, String deployment) {
         this.vertx = vertx;
@@ -76,11 +77,14 @@ public final class EmbeddedNode {
 
     /**
      * Stops the node and leaves the {@code Vertx} instance open. Jobs that outlast {@code stop.wait} are interrupted.
-     * May be called more than once.
+     * May be called more than once. {@link Vertx#close} stops the node in the same way.
      *
      * @return completes when all jobs have exited and their locks are released
      */
-    public Future<Void> close() {
-        return Deployments.undeploy(vertx, deployment);
+    public synchronized Future<Void> close() {
+        if (closed == null) {
+            closed = vertx.deploymentIDs().contains(deployment) ? vertx.undeploy(deployment) : Future.succeededFuture();
+        }
+        return closed;
     }
 }

@@ -6,7 +6,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.net.InetAddress;
@@ -131,7 +133,13 @@ final class Link<S extends Link.Session> {
     Link(Vertx vertx, Server<S> server, RandomGenerator random, LinkListener listener) {
         this.vertx = vertx;
         // Its own event loop, so that no connection waits for what another one has to read.
-        this.context = ((VertxInternal) vertx).createEventLoopContext();
+        // Not tied to Vertx.close(), which would close the connection before the node has released its locks.
+        this.context = ((VertxInternal) vertx)
+                .contextBuilder()
+                .withThreadingModel(ThreadingModel.EVENT_LOOP)
+                .withCloseFuture(new CloseFuture())
+                .withClassLoader(Thread.currentThread().getContextClassLoader())
+                .build();
         this.server = server;
         this.listener = listener;
         this.backoff = new Backoff(FIRST_WAIT, LONGEST_WAIT, random);

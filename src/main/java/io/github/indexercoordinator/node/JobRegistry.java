@@ -73,7 +73,7 @@ final class JobRegistry {
         stopped = true;
         return enqueue(() -> Future.join(jobs.values().stream()
                 .map(DeployedJob::deployment)
-                .map(deployment -> Deployments.undeploy(vertx, deployment))
+                .map(vertx::undeploy)
                 .toList()));
     }
 

@@ -4,11 +4,13 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.http.HttpVerticle;
+import io.vertx.core.Closeable;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -28,6 +30,11 @@ public final class NodeVerticle extends VerticleBase {
     private final Secret httpToken;
     private final Deque<String> sources = new ArrayDeque<>();
     private final Deque<String> fronts = new ArrayDeque<>();
+    /** Vertx.close() runs its hooks first, and then undeploys all verticles at once. It holds hooks only weakly. */
+    private final Closeable stopBeforeVertxCloses =
+            done -> context.runOnContext(hop -> stop().onComplete(stopped -> done.succeed()));
+
+    private @Nullable Future<?> stopping;
     private @Nullable Node parts;
     private volatile @Nullable JobRegistry registry;
     private volatile int httpPort;
@@ -63,6 +70,8 @@ public final class NodeVerticle extends VerticleBase {
     public Future<?> start() {
         Node made = new Node(vertx, configuration, host);
         parts = made;
+        stopping = null;
+        ((VertxInternal) vertx).addCloseHook(stopBeforeVertxCloses);
         HttpVerticle http = made.http(httpToken);
         made.start();
         JobRegistry jobs = new JobRegistry(vertx, configuration, made.resources(), job -> deploy(job, workers()));
@@ -112,6 +121,14 @@ public final class NodeVerticle extends VerticleBase {
     /** Completes once nothing of ours runs and every lock is released, or has run out. */
     @Override
     public Future<?> stop() {
+        if (stopping == null) {
+            stopping =
+                    stopInOrder().onComplete(stopped -> ((VertxInternal) vertx).removeCloseHook(stopBeforeVertxCloses));
+        }
+        return stopping;
+    }
+
+    private Future<?> stopInOrder() {
         Node made = parts;
         JobRegistry jobs = registry;
         if (made == null || jobs == null) {
@@ -127,8 +144,6 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     private Future<?> undeployAll(Deque<String> deployed) {
-        return Future.join(deployed.stream()
-                .map(deployment -> Deployments.undeploy(vertx, deployment))
-                .toList());
+        return Future.join(deployed.stream().map(vertx::undeploy).toList());
     }
 }
