@@ -40,6 +40,7 @@ import io.github.indexercoordinator.http.HttpVerticle;
 import io.github.indexercoordinator.http.IndexerRoutes;
 import io.github.indexercoordinator.http.LockRoutes;
 import io.github.indexercoordinator.http.MetricsRoutes;
+import io.github.indexercoordinator.http.OpenApiRoutes;
 import io.github.indexercoordinator.http.OverviewRoutes;
 import io.github.indexercoordinator.http.PauseRoutes;
 import io.github.indexercoordinator.http.Readiness;
@@ -394,6 +395,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                         new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),
                         new EventRoutes(vertx, configuration.node(), recent, journal()),
                         new RunRoutes(this::output),
+                        new OpenApiRoutes(Version.current()),
                         new HealthRoutes(this)));
     }
 

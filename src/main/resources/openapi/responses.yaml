@@ -1,0 +1,366 @@
+# The schemas of request and response bodies.
+
+Error:
+  description: Problem details (RFC 9457).
+  type: object
+  required: [type, title, status, detail]
+  properties:
+    type: { type: string }
+    title: { type: string }
+    status: { type: integer, format: int64 }
+    detail: { type: string }
+    reasons: { type: array, items: { type: string }, description: Why the node is not ready. }
+
+Health:
+  type: object
+  required: [status]
+  properties:
+    status: { type: string, description: live or ready. }
+
+TriggerRequest:
+  type: object
+  properties:
+    id: { type: string, description: Overrides the query parameter. }
+    source: { type: string, description: Names the caller in events. }
+
+TriggerResult:
+  type: object
+  required: [triggerId]
+  properties:
+    triggerId: { type: string }
+    decision:
+      $ref: "#/components/schemas/Event"
+      description: Present if it was requested and the node has already decided.
+
+PauseRequest:
+  type: object
+  properties:
+    for: { type: string, description: A duration such as 30m. The default is 1h and the maximum is 7d. }
+    forMs: { type: integer, format: int64, description: The same in milliseconds; takes precedence. }
+    reason: { type: string, description: At most 200 characters. }
+
+PauseResult:
+  type: object
+  required: [indexer, paused]
+  properties:
+    indexer: { type: string }
+    paused: { oneOf: [{ $ref: "#/components/schemas/Pause" }, { type: "null" }] }
+
+Pause:
+  type: object
+  required: [by, reason, since, remainingMs]
+  properties:
+    by: { type: string }
+    reason: { type: string }
+    since: { type: [string, "null"], format: date-time }
+    remainingMs: { type: integer, format: int64 }
+
+Revocation:
+  type: object
+  required: [indexer, revoked, by, holder, remainingMs, free]
+  properties:
+    indexer: { type: string }
+    revoked: { type: boolean, description: False if the lock was already free or revoked. }
+    by: { type: [string, "null"] }
+    holder: { type: [string, "null"] }
+    remainingMs: { type: [integer, "null"], format: int64 }
+    free: { type: boolean }
+
+History:
+  type: object
+  required: [complete, events]
+  properties:
+    complete: { type: boolean, description: "False if events may be missing, for example while Redis is down." }
+    events: { type: array, items: { $ref: "#/components/schemas/Event" } }
+    next: { type: string, description: Pass as `until` to read the next page. }
+
+Output:
+  description: Empty if the run is unknown.
+  type: object
+  properties:
+    from: { type: integer, format: int64 }
+    next: { type: integer, format: int64, description: Pass as `after` in the next request. }
+    text: { type: string }
+    silentMs: { type: [integer, "null"], format: int64, description: The time since the last output. }
+
+LastRun:
+  type: object
+  required: [runId, node, fence, triggerId, source, attempt, startedAt, outcome, detail, endedAt, failures,
+    failingSince, error, failingNode, failingRun]
+  properties:
+    runId: { type: string }
+    node: { type: [string, "null"] }
+    fence: { type: integer, format: int64 }
+    triggerId: { type: [string, "null"] }
+    source: { type: string }
+    attempt: { type: integer, format: int64 }
+    startedAt: { type: [string, "null"], format: date-time }
+    outcome: { type: [string, "null"], description: Null while the run is in progress or if its node died. }
+    detail: { type: [string, "null"] }
+    endedAt: { type: [string, "null"], format: date-time }
+    failures: { type: integer, format: int64, description: The number of consecutive failures. }
+    failingSince: { type: [string, "null"], format: date-time }
+    error: { type: [string, "null"], description: The output line that explains the failure. Requires the token. }
+    failingNode: { type: [string, "null"] }
+    failingRun: { type: [string, "null"] }
+
+PendingTrigger:
+  type: object
+  required: [triggerId, source, since]
+  properties:
+    triggerId: { type: [string, "null"] }
+    source: { type: string }
+    since: { type: [string, "null"], format: date-time }
+
+LockState:
+  type: object
+  required: [held]
+  properties:
+    held: { type: [boolean, "null"], description: Null if the state is unknown. }
+    error: { type: string, description: Why the state is unknown. }
+    holder: { type: [string, "null"] }
+    holderOwner: { type: [string, "null"] }
+    remainingMs: { type: [integer, "null"], format: int64 }
+    intoRunMs: { type: [integer, "null"], format: int64 }
+    fence: { type: [integer, "null"], format: int64 }
+    lastRun: { oneOf: [{ $ref: "#/components/schemas/LastRun" }, { type: "null" }] }
+    lastDetail: { type: [string, "null"] }
+    retryPending: { type: boolean }
+    paused: { oneOf: [{ $ref: "#/components/schemas/Pause" }, { type: "null" }] }
+    ageMs: { type: [integer, "null"], format: int64, description: The time since the lock was read. }
+
+JobInfo:
+  type: object
+  required: [indexer, reindexes, nextScheduledAt]
+  properties:
+    indexer: { type: string }
+    reindexes: { type: array, items: { type: string } }
+    nextScheduledAt: { type: [string, "null"], format: date-time }
+    backlog: { type: integer, format: int64, description: Unprocessed entries in the Magento changelog. }
+    backlogFaults: { type: array, items: { type: string } }
+
+LocalJob:
+  type: object
+  allOf:
+    - $ref: "#/components/schemas/JobInfo"
+  required: [state]
+  properties:
+    state:
+      type: string
+      description: >-
+        idle, racing, running, stopping or unknown, on this node only. See /api/status for the job's health.
+    waiting:
+      oneOf: [{ type: [integer, "null"] }, { $ref: "#/components/schemas/PendingTrigger" }]
+      description: >-
+        The number of undecided triggers on this node. /api/indexers/{indexer} replaces it with the fleet's pending
+        trigger if a lock store responds.
+    draining: { type: boolean }
+    runId: { type: string }
+    fence: { type: [integer, "null"], format: int64 }
+    triggerId: { type: [string, "null"] }
+    remainingMs: { type: [integer, "null"], format: int64 }
+
+LocalJobs:
+  type: object
+  required: [node, indexers]
+  properties:
+    node: { type: string }
+    indexers: { type: array, items: { $ref: "#/components/schemas/LocalJob" } }
+
+JobDetails:
+  type: object
+  allOf:
+    - $ref: "#/components/schemas/LocalJob"
+    - $ref: "#/components/schemas/LockState"
+  required: [node]
+  properties:
+    node: { type: string }
+    done: { type: boolean, description: "Whether the run for `triggerId` has completed, with any outcome." }
+
+Status:
+  type: object
+  required: [node, at, configuration, problems, missing, stores, indexers, nodes, gone]
+  properties:
+    node: { type: string }
+    at: { type: string, format: date-time }
+    configuration: { type: string, description: The hash of this node's configuration. }
+    problems: { type: array, items: { $ref: "#/components/schemas/Problem" } }
+    missing:
+      type: array
+      items: { type: string }
+      description: The sources that could not be read. Their state is unknown.
+    stores: { type: array, items: { $ref: "#/components/schemas/StoreStatus" } }
+    indexers: { type: array, items: { $ref: "#/components/schemas/JobStatus" } }
+    nodes: { type: [array, "null"], items: { $ref: "#/components/schemas/NodeStatus" } }
+    gone:
+      type: [object, "null"]
+      additionalProperties: { type: string, format: date-time }
+      description: When each missing node was last seen.
+
+Problem:
+  type: object
+  required: [kind, severity, subject, since, summary, remedy, output, failures, quiet]
+  properties:
+    kind:
+      type: string
+      description: "For example failing, hung, overdue, node-gone, no-nodes, store-down or config-mismatch."
+    severity: { type: string, description: warning or critical. }
+    subject: { type: string, description: "The name of the job, node or store." }
+    since: { type: [string, "null"], format: date-time }
+    summary: { type: string }
+    remedy: { type: string }
+    output: { type: [string, "null"], description: Requires the token. }
+    failures: { type: integer, format: int64 }
+    quiet: { type: boolean, description: "Displayed, but causes no notification." }
+
+StoreStatus:
+  type: object
+  required: [store, required, up, error]
+  properties:
+    store: { type: string }
+    required: { type: boolean }
+    up: { type: boolean }
+    error: { type: [string, "null"] }
+
+NodeStatus:
+  type: object
+  required: [node, version, configuration, same, otherShop, seenAt]
+  properties:
+    node: { type: string }
+    version: { type: string }
+    configuration: { type: string }
+    same: { type: boolean, description: Whether its configuration equals that of the responding node. }
+    otherShop: { type: boolean, description: Whether it uses a different MySQL database. }
+    seenAt: { type: string, format: date-time }
+
+JobStatus:
+  type: object
+  allOf:
+    - $ref: "#/components/schemas/JobInfo"
+    - $ref: "#/components/schemas/LockState"
+  required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs]
+  properties:
+    state: { type: string, description: "running, waiting, paused, failing, idle or unknown." }
+    stopping: { type: boolean }
+    waiting: { oneOf: [{ $ref: "#/components/schemas/PendingTrigger" }, { type: "null" }] }
+    stores: { type: object, additionalProperties: { $ref: "#/components/schemas/LockState" } }
+    renewedMsAgo: { type: [integer, "null"], format: int64 }
+    alive: { type: [boolean, "null"] }
+    usualMs: { type: [integer, "null"], format: int64 }
+    command: { type: string, description: Requires the token. }
+
+Locks:
+  type: object
+  required: [node, at, stores, nodes, warnings, locks, groups, programs]
+  properties:
+    node: { type: string }
+    at: { type: string, format: date-time }
+    stores: { type: array, items: { $ref: "#/components/schemas/StoreConnection" } }
+    nodes: { type: array, items: { $ref: "#/components/schemas/NodePresence" } }
+    warnings: { type: array, items: { type: string } }
+    locks: { type: array, items: { $ref: "#/components/schemas/JobLock" } }
+    groups: { type: array, items: { $ref: "#/components/schemas/GroupLock" } }
+    programs: { type: array, items: { $ref: "#/components/schemas/ProgramLock" } }
+
+StoreConnection:
+  type: object
+  required: [store, required, answers, since, error]
+  properties:
+    store: { type: string }
+    required: { type: boolean }
+    answers: { type: boolean }
+    since: { type: [string, "null"], format: date-time }
+    error: { type: [string, "null"] }
+
+NodePresence:
+  type: object
+  required: [node]
+  properties:
+    node: { type: string }
+    goneSince: { type: string, format: date-time }
+
+JobLock:
+  type: object
+  allOf:
+    - $ref: "#/components/schemas/LockState"
+  required: [indexer]
+  properties:
+    indexer: { type: string }
+    waiting: { oneOf: [{ $ref: "#/components/schemas/PendingTrigger" }, { type: "null" }] }
+
+GroupLock:
+  type: object
+  allOf:
+    - $ref: "#/components/schemas/LockState"
+  required: [group]
+  properties:
+    group: { type: string }
+    waiting: { oneOf: [{ $ref: "#/components/schemas/PendingTrigger" }, { type: "null" }] }
+
+ProgramLock:
+  description: A lock that a program holds through the local socket.
+  type: object
+  allOf:
+    - $ref: "#/components/schemas/LockState"
+  required: [lock, program]
+  properties:
+    lock: { type: string }
+    program: { type: string }
+
+Overview:
+  type: object
+  required: [node, at, complete, partial, hoursFrom, until, indexers]
+  properties:
+    node: { type: string }
+    at: { type: string, format: date-time }
+    complete: { type: boolean }
+    partial: { type: array, items: { type: string } }
+    hoursFrom: { type: string, format: date-time }
+    until: { type: string, format: date-time }
+    indexers: { type: array, items: { $ref: "#/components/schemas/JobOverview" } }
+
+JobOverview:
+  type: object
+  required: [indexer, groups, whenBusy, ttlMs, heartbeatMs, minIntervalMs, tooLongMs, usualMs, runs, events, skips,
+    lastSkip]
+  properties:
+    indexer: { type: string }
+    groups: { type: array, items: { type: string } }
+    whenBusy: { type: string }
+    ttlMs: { type: integer, format: int64 }
+    heartbeatMs: { type: integer, format: int64 }
+    minIntervalMs: { type: integer, format: int64 }
+    tooLongMs: { type: [integer, "null"], format: int64 }
+    usualMs: { type: [integer, "null"], format: int64 }
+    runs: { type: array, items: { $ref: "#/components/schemas/RunSummary" } }
+    events: { type: array, items: { $ref: "#/components/schemas/Event" } }
+    skips:
+      type: array
+      items: { type: integer, format: int64 }
+      description: "Skips per hour, starting at `hoursFrom`."
+    lastSkip: { oneOf: [{ $ref: "#/components/schemas/Event" }, { type: "null" }] }
+
+RunSummary:
+  description: The fields of a run's lock-won and released events.
+  type: object
+  required: [runId, node, startedAt]
+  properties:
+    runId: { type: string }
+    node: { type: string }
+    startedAt: { type: string, format: date-time }
+    endedAt: { type: string, format: date-time }
+    reason: { type: string }
+    source: { type: string }
+    triggerId: { type: string }
+    fence: { type: integer, format: int64 }
+    stores: { type: array, items: { type: string } }
+    ttlMs: { type: integer, format: int64 }
+    attempt: { type: integer, format: int64 }
+    previousRunId: { type: string }
+    previousNode: { type: string }
+    outcome:
+      type: string
+      description: "As in released, or abandoned if a later run began and this one reported no end."
+    exitCode: { type: integer, format: int64 }
+    durationMs: { type: integer, format: int64 }
+    detail: { type: string }

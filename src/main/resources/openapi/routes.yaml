@@ -1,0 +1,403 @@
+# The routes. OpenApiRoutes adds info.version, and the other files of this directory as components.schemas.
+openapi: 3.1.0
+info:
+  title: indexer-coordinator
+  description: >-
+    The HTTP API of a node. `indexer` is the name of a job, and fields that end in `Ms` are milliseconds. Later versions
+    add fields and values, so ignore those that you do not know. If the node listens on an address other than loopback,
+    every route under /api requires the token.
+  license: { name: Apache 2.0, identifier: Apache-2.0 }
+servers:
+  - url: ..
+security: [{}, { token: [] }]
+
+paths:
+  /api/triggers/{indexer}:
+    post:
+      operationId: trigger
+      summary: Trigger a job
+      description: >-
+        202 does not mean that the job runs. A paused job, for example, skips the trigger; `decision` shows this.
+      parameters:
+        - $ref: "#/components/parameters/Job"
+        - name: id
+          in: query
+          schema: { type: string, minLength: 1, maxLength: 128 }
+          description: Triggers with the same id share one run. Generated if absent.
+        - name: decision
+          in: query
+          schema: { type: boolean, const: true }
+          description: Include the event that answers the trigger.
+      requestBody:
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/TriggerRequest" } }
+      responses:
+        "202":
+          description: Accepted
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/TriggerResult" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: The id or the body is invalid.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The job is unknown.
+        "503":
+          $ref: "#/components/responses/Error"
+          description: "The trigger was not accepted. Repeat it with the same id, later or on another node."
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/status:
+    get:
+      operationId: getStatus
+      summary: Read the fleet's problems, jobs, nodes and stores
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Status" } }
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/events:
+    get:
+      operationId: streamEvents
+      summary: Subscribe to the fleet's events
+      description: Server-sent events. The data of each message is one Event as JSON.
+      parameters:
+        - $ref: "#/components/parameters/JobFilter"
+        - name: heartbeats
+          in: query
+          schema: { type: boolean }
+          description: Include this node's heartbeat events.
+        - name: Last-Event-ID
+          in: header
+          schema: { type: string }
+          description: "Resume after this event. With Redis, an id is valid on every node."
+      responses:
+        "200":
+          description: OK
+          content:
+            text/event-stream:
+              schema: { type: string }
+              x-data-schema: { $ref: "#/components/schemas/Event" }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: A parameter is invalid.
+        "503":
+          $ref: "#/components/responses/Error"
+          description: The node is stopping or has too many subscribers.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/history:
+    get:
+      operationId: getHistory
+      summary: Read past events, newest first
+      parameters:
+        - $ref: "#/components/parameters/JobFilter"
+        - $ref: "#/components/parameters/Since"
+        - name: until
+          in: query
+          schema: { type: string }
+          description: "Like `since`, or the `next` of the previous page."
+        - name: limit
+          in: query
+          schema: { type: integer, minimum: 1, maximum: 1000, default: 100 }
+        - name: skips
+          in: query
+          schema: { type: boolean }
+          description: Include skipped and rejected triggers.
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/History" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: A parameter is invalid.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/indexers:
+    get:
+      operationId: listJobs
+      summary: List the jobs and their state on this node
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/LocalJobs" } }
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/indexers/{indexer}:
+    get:
+      operationId: getJob
+      summary: Read a job's lock, last run and pause
+      parameters:
+        - $ref: "#/components/parameters/Job"
+        - name: triggerId
+          in: query
+          schema: { type: string }
+          description: Adds `done` to the response.
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/JobDetails" } }
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The job is unknown.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/pauses/{indexer}:
+    put:
+      operationId: pause
+      summary: Pause a job on all nodes
+      security: [{ token: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Job"
+      requestBody:
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/PauseRequest" } }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/PauseResult" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: The body is invalid.
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The job is unknown.
+        "503":
+          $ref: "#/components/responses/Error"
+          description: No lock store responds.
+        default: { $ref: "#/components/responses/Error" }
+    delete:
+      operationId: resume
+      summary: Resume a job
+      security: [{ token: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Job"
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/PauseResult" } }
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The job is unknown.
+        "503":
+          $ref: "#/components/responses/Error"
+          description: No lock store responds.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/locks:
+    get:
+      operationId: listLocks
+      summary: List the locks of jobs, groups and programs
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Locks" } }
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/locks/{indexer}:
+    delete:
+      operationId: revokeLock
+      summary: Revoke a job's lock and stop its run
+      security: [{ token: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Job"
+        - name: now
+          in: query
+          schema: { type: boolean }
+          description: Free the lock at once instead of at the end of its lease. Runs may then overlap.
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Revocation" } }
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The job is unknown.
+        "409":
+          $ref: "#/components/responses/Error"
+          description: "The holder changed, and nothing was revoked."
+        "503":
+          $ref: "#/components/responses/Error"
+          description: No lock store responds.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/runs/{runId}/output:
+    get:
+      operationId: getOutput
+      summary: Read a run's output
+      security: [{ token: [] }]
+      parameters:
+        - name: runId
+          in: path
+          required: true
+          schema: { type: string }
+        - name: indexer
+          in: query
+          schema: { type: string }
+          description: Required for a run on another node.
+        - name: after
+          in: query
+          schema: { type: integer, minimum: 0 }
+          description: "Return the output after this many lines, as JSON."
+      responses:
+        "200":
+          description: OK
+          content:
+            text/plain: { schema: { type: string } }
+            application/json: { schema: { $ref: "#/components/schemas/Output" } }
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: No output is stored for the run.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/overview:
+    get:
+      operationId: getOverview
+      summary: Read each job's runs and skips of the last 24 hours
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Overview" } }
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/contention:
+    get:
+      operationId: getContention
+      summary: Analyze skipped triggers
+      parameters:
+        - $ref: "#/components/parameters/JobFilter"
+        - $ref: "#/components/parameters/Since"
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Contention" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: A parameter is invalid.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The job is unknown.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/openapi.json:
+    get:
+      operationId: getOpenApi
+      summary: Read this document
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { type: object } }
+        default: { $ref: "#/components/responses/Error" }
+
+  /health/live:
+    get:
+      operationId: checkLive
+      summary: Check that the process responds
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Health" } }
+        default: { $ref: "#/components/responses/Error" }
+
+  /health/ready:
+    get:
+      operationId: checkReady
+      summary: Check that the node can run jobs
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Health" } }
+        "503":
+          $ref: "#/components/responses/Error"
+          description: The node is not ready.
+        default: { $ref: "#/components/responses/Error" }
+
+  /metrics:
+    get:
+      operationId: getMetrics
+      summary: Read the Prometheus metrics
+      responses:
+        "200":
+          description: OK
+          content:
+            text/plain: { schema: { type: string } }
+        default: { $ref: "#/components/responses/Error" }
+
+  /:
+    get:
+      operationId: getDashboard
+      summary: Load the dashboard
+      responses:
+        "200":
+          description: OK
+          content:
+            text/html: { schema: { type: string } }
+        "304": { description: The ETag matches. }
+        default: { $ref: "#/components/responses/Error" }
+
+  /dashboard/{file}:
+    get:
+      operationId: getDashboardFile
+      summary: Load a file of the dashboard
+      parameters:
+        - name: file
+          in: path
+          required: true
+          schema: { type: string }
+      responses:
+        "200":
+          description: OK
+          content:
+            text/javascript: { schema: { type: string } }
+            text/css: { schema: { type: string } }
+            image/svg+xml: { schema: { type: string } }
+        "304": { description: The ETag matches. }
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The file does not exist.
+        default: { $ref: "#/components/responses/Error" }
+
+components:
+  securitySchemes:
+    token:
+      type: http
+      scheme: bearer
+      description: The setting http.token, or the file http-token in the node's state directory.
+  parameters:
+    Job: { name: indexer, in: path, required: true, schema: { type: string } }
+    JobFilter: { name: indexer, in: query, schema: { type: string }, description: Only this job. }
+    Since:
+      name: since
+      in: query
+      schema: { type: string }
+      description: A duration such as 24h, or a time such as 2026-11-30T16:05:00Z.
+  responses:
+    Error:
+      description: The request failed, and `detail` explains why.
+      content:
+        application/problem+json: { schema: { $ref: "#/components/schemas/Error" } }
