@@ -124,11 +124,6 @@ public record RunInfo(
                 node, "", RunKind.execSource(program), Reason.TRIGGER, 1, "", "", 0, "", "", 0, Failures.NONE);
     }
 
-    /** Whether this is the source of an {@code exec}, which is no run of its indexer's command. */
-    public static boolean byExec(String source) {
-        return RunKind.of(source) != RunKind.JOB;
-    }
-
     /** What the lock was taken for. Older nodes may record a job run with the source of an exec. */
     public RunKind kind() {
         return trigger.isEmpty() && reason == Reason.TRIGGER ? RunKind.of(source) : RunKind.JOB;

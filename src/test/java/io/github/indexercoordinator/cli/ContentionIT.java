@@ -13,9 +13,9 @@ final class ContentionIT extends OneRedis {
     @Test
     void aFleetThatNobodyAsksIsQuiet() {
         assertEquals("""
-                INDEXER  TRIES  WON  WAITED  SKIPPED  OF WHICH LATE  TYPICAL RUN  LONGEST  VERDICT
-                price    0      0    0       0        -              -            -        quiet
-                stock    0      0    0       0        -              -            -        quiet
+                JOB    TRIES  WON  WAITED  SKIPPED  MID-RUN SKIPS  TYPICAL RUN  LONGEST  VERDICT
+                price  0      0    0       0        -              -            -        quiet
+                stock  0      0    0       0        -              -            -        quiet
                 """, done("contention"));
     }
 

@@ -41,7 +41,7 @@ class ContentionRoutesTest {
 
         JsonObject answer = get("");
         assertFalse(answer.getBoolean("complete"));
-        assertTrue(answer.getJsonArray("partial").getString(0).contains("last 1 events"), answer::encode);
+        assertTrue(answer.getJsonArray("partial").getString(0).contains("recent events (1)"), answer::encode);
         assertEquals(2, answer.getJsonArray("indexers").size());
         JsonObject price = get("?indexer=price").getJsonArray("indexers").getJsonObject(0);
         assertEquals("price", price.getString("indexer"));
