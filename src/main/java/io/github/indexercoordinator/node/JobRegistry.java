@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.github.indexercoordinator.run.RunResources;
+import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -25,6 +26,7 @@ final class JobRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(JobRegistry.class);
 
     private final Vertx vertx;
+    private final Context context;
     private final LiveConfiguration live;
     private final RunResources resources;
     private final Function<Deployable, Future<String>> deployer;
@@ -43,6 +45,7 @@ final class JobRegistry {
             RunResources resources,
             Function<Deployable, Future<String>> deployer) {
         this.vertx = vertx;
+        this.context = vertx.getOrCreateContext();
         this.live = live;
         this.resources = resources;
         this.deployer = deployer;
@@ -125,6 +128,9 @@ final class JobRegistry {
             previous = lastChange;
             lastChange = done.future();
         }
-        return previous.transform(ended -> change.get()).onComplete(ended -> done.complete());
+        // Changes start on the node's context: an undeployment started from the job's own context never completes.
+        return Future.fromCompletionStage(previous.toCompletionStage(), context)
+                .transform(ended -> change.get())
+                .onComplete(ended -> done.complete());
     }
 }
