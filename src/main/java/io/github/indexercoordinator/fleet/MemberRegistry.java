@@ -82,7 +82,8 @@ final class MemberRegistry {
                     return older.eventually(() -> removeExpired(legacyOnly, now))
                             .map(found -> {
                                 all.addAll(found);
-                                return Membership.of(all, now, timestamps.succeeded());
+                                return Membership.of(all, now, timestamps.succeeded())
+                                        .withJustStopped(justStopped(heartbeats));
                             });
                 }));
     }
@@ -92,6 +93,13 @@ final class MemberRegistry {
                 .filter(entry -> entry.getValue().plus(Membership.REMEMBERED).isBefore(now))
                 .map(entry -> legacy.remove(entry.getKey()))
                 .toList());
+    }
+
+    private static List<String> justStopped(List<SharedRecord> heartbeats) {
+        return heartbeats.stream()
+                .filter(heartbeat -> hasLeft(heartbeat) && heartbeat.age().compareTo(Membership.GONE_AFTER) < 0)
+                .map(SharedRecord::name)
+                .toList();
     }
 
     private static boolean hasLeft(SharedRecord heartbeat) {

@@ -15,13 +15,15 @@ import java.util.stream.Collectors;
  * @param uncertain nodes that have not had the time to send a heartbeat since a store outage
  * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
  * @param settings the shared settings by configuration hash; only read when the hashes differ
+ * @param justStopped the names of nodes that stopped cleanly a moment ago and may be restarting
  */
 public record Membership(
         List<Member> live,
         List<Member> gone,
         List<Member> uncertain,
         boolean complete,
-        Map<String, SettingDigests> settings) {
+        Map<String, SettingDigests> settings,
+        List<String> justStopped) {
     /** How often a node publishes its heartbeat. */
     static final Duration HEARTBEAT = Duration.ofSeconds(9);
 
@@ -43,15 +45,19 @@ public record Membership(
                         Sighting::live, Collectors.mapping(Sighting::node, Collectors.toList())));
         List<Member> live = byLiveness.getOrDefault(true, List.of());
         List<Member> late = byLiveness.getOrDefault(false, List.of());
-        Membership settled = new Membership(live, late, List.of(), complete, Map.of());
+        Membership settled = new Membership(live, late, List.of(), complete, Map.of(), List.of());
         boolean justRecovered = settled.recoveredAt()
                 .filter(at -> now.isBefore(at.plus(GONE_AFTER)))
                 .isPresent();
-        return justRecovered ? new Membership(live, List.of(), late, complete, Map.of()) : settled;
+        return justRecovered ? new Membership(live, List.of(), late, complete, Map.of(), List.of()) : settled;
     }
 
     Membership withSettings(Map<String, SettingDigests> known) {
-        return new Membership(live, gone, uncertain, complete, Map.copyOf(known));
+        return new Membership(live, gone, uncertain, complete, Map.copyOf(known), justStopped);
+    }
+
+    Membership withJustStopped(List<String> names) {
+        return new Membership(live, gone, uncertain, complete, settings, names);
     }
 
     /** The reports of the live nodes. */

@@ -20,13 +20,15 @@ final class NoEligibleNodeRule extends NodeRule {
             if (nodes.live().isEmpty() || includes(nodes.uncertain(), allowed)) {
                 findings.unknown(job.name());
             } else {
+                // A crash is already reported as node-gone, and a restart should notify no one.
+                boolean quiet = includes(nodes.gone(), allowed)
+                        || nodes.justStopped().stream().anyMatch(allowed::matches);
                 findings.report(Problem.critical(
                                 kind(),
                                 job.name(),
                                 "No node that may run " + job.name() + " is up (nodes: " + allowed + ")",
                                 "Start one of these nodes, or change the job's nodes setting and reload")
-                        // A crashed node is already reported as node-gone.
-                        .withQuiet(includes(nodes.gone(), allowed)));
+                        .withQuiet(quiet));
             }
         }
     }
