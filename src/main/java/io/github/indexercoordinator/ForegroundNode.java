@@ -105,10 +105,10 @@ final class ForegroundNode implements NodeRunner {
     private void runWith(Configuration configuration) throws Exception {
         configuration.warnings().forEach(LOG::warn);
         if (configuration.indexers().isEmpty()) {
-            LOG.warn("no indexers are configured: this node takes no triggers");
+            LOG.warn("no jobs are configured; add them under indexers and reload");
         }
         if (ThisUser.isRoot()) {
-            LOG.warn("this node runs as root, and so do its commands; run it as the user that owns their files");
+            LOG.warn("this node and its jobs run as root; run it as the user that owns the application's files");
         }
         Secret token = token(configuration);
         HostResources host = hosts.call();
@@ -186,7 +186,7 @@ final class ForegroundNode implements NodeRunner {
         } catch (TimeoutException slow) {
             LOG.atError()
                     .addKeyValue("limit", limit)
-                    .log("not everything was released in time; what is left ends with its lease");
+                    .log("the stop timed out; remaining locks are freed when their leases expire");
         }
     }
 
@@ -208,9 +208,9 @@ final class ForegroundNode implements NodeRunner {
             // not.
             throw new CommandFailure(
                     ExitCode.INTERNAL,
-                    "http.token is not set, and none can be made in " + file.path() + ": "
-                            + (e instanceof AccessDeniedException ? "this user may not write there" : e.getMessage())
-                            + "; set http.token, or XDG_STATE_HOME to a folder with space that this user can write");
+                    "http.token is not set, and a token cannot be created in " + file.path() + ": "
+                            + (e instanceof AccessDeniedException ? "permission denied" : e.getMessage())
+                            + "; set http.token, or set XDG_STATE_HOME to a writable directory with free space");
         }
     }
 }

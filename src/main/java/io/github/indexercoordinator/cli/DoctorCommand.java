@@ -45,7 +45,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         findings.add(guard());
         findings.addAll(new CommandChecks(
                         root.host().environment().getOrDefault("PATH", ""), System.getProperty("user.name", "?"))
-                .of(configuration.indexers().values()));
+                .of(configuration));
         print(json ? List.of(json(findings).encode()) : text(findings));
         return exitCode(findings).value();
     }

@@ -2,10 +2,10 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration.HttpSettings;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.ServerUri;
 import io.github.indexercoordinator.http.TokenFile;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -49,13 +49,13 @@ record NodeTarget(URI url, Secret token) {
     /** A path in it is not looked at. */
     private static URI parse(String text) throws CommandFailure {
         try {
-            URI named = new URI(text);
-            boolean encrypted = "https".equals(named.getScheme());
-            if (named.getHost() != null && (encrypted || "http".equals(named.getScheme()))) {
-                int port = named.getPort() < 0 ? (encrypted ? 443 : 80) : named.getPort();
-                return new URI(named.getScheme(), null, named.getHost(), port, null, null, null);
+            ServerUri named = ServerUri.parse(text);
+            boolean encrypted = "https".equals(named.scheme());
+            if (encrypted || "http".equals(named.scheme())) {
+                int port = named.portOr(encrypted ? 443 : 80);
+                return URI.create(named.scheme() + "://" + named.host() + ":" + port);
             }
-        } catch (URISyntaxException e) {
+        } catch (IllegalArgumentException e) {
             // Told below, as any other text that is no URL.
         }
         throw new CommandFailure(ExitCode.USAGE, "the node must be a URL such as http://web1:8085, not '" + text + "'");

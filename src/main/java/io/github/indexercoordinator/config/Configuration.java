@@ -117,6 +117,18 @@ public record Configuration(
                 .orElse(List.of(indexer));
     }
 
+    /** Whether a job seems to be only a lock name for {@code exec}: it has no command of its own and is no indexer. */
+    public boolean isLockOnly(IndexerSettings job) {
+        List<String> builtIn = Schema.DEFAULT_COMMAND.standard().stream()
+                .map(part -> part.replace("{indexer}", job.id()))
+                .toList();
+        boolean indexer = magento.isPresent() || job.id().matches("catalog.*_.*|.*_grid|inventory");
+        return !indexer
+                && job.command().equals(builtIn)
+                && job.schedule().isEmpty()
+                && job.policy().after().isEmpty();
+    }
+
     /** The names of the locks that a run of an indexer holds beside the indexer's own. */
     public List<String> groupLocks(String indexer) {
         IndexerSettings settings = indexers.get(indexer);

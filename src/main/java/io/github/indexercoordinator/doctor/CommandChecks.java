@@ -1,11 +1,13 @@
 package io.github.indexercoordinator.doctor;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.guard.ProgramFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +23,22 @@ import java.util.stream.Collectors;
  */
 public record CommandChecks(String searchPath, String user) {
     private record Start(String program, String directory, String searchPath, boolean encodable) {}
+
+    /** Checks the jobs that may run on this node. A name that is only used as a lock needs no program. */
+    public List<Finding> of(Configuration configuration) {
+        List<IndexerSettings> jobs = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
+        for (IndexerSettings job : configuration.indexers().values()) {
+            if (configuration.isLockOnly(job) && of(start(job), job.id()).grade() == Finding.Grade.PROBLEM) {
+                findings.add(
+                        Finding.ok("command", job.id() + " has no command; it can only be used as a lock for exec"));
+            } else if (job.policy().nodes().matches(configuration.node())) {
+                jobs.add(job);
+            }
+        }
+        findings.addAll(of(jobs));
+        return findings;
+    }
 
     /** One finding for each program and directory. */
     public List<Finding> of(Collection<IndexerSettings> indexers) {

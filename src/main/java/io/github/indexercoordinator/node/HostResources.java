@@ -36,7 +36,7 @@ public record HostResources(
 
         /** Leaves it to the command. */
         StatusPage NONE = (configuration, servers, named, coloured) ->
-                Future.failedFuture("this node cannot say it; ask by the command status");
+                Future.failedFuture("this node has no status page; run the status command");
     }
 
     /** With meters of its own. */

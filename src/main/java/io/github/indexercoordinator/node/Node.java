@@ -168,11 +168,10 @@ final class Node implements Readiness, StoreHealth.Listener {
 
     private void warnOfWhatIsMissing() {
         if (!Servers.shared(configuration)) {
-            LOG.warn("redis.topology is none: this node works alone, and its locks exclude no other node");
+            LOG.warn("no lock store is configured: locks are kept in memory and exclude no other node");
         } else if (configuration.redis().topology() == Topology.NONE) {
-            LOG.warn(
-                    "redis.topology is none: triggers come over HTTP and the event bus only, and this node's events are"
-                            + " heard by nobody else");
+            LOG.warn("redis.topology is none: triggers must be sent to a node directly,"
+                    + " and events are not shared between nodes");
         }
     }
 
@@ -388,7 +387,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                         new LockRoutes(
                                 known,
                                 servers.operations(),
-                                new Revoker(configuration, servers.operations(), json, host.wallClock()),
+                                new Revoker(live, servers.operations(), json, host.wallClock()),
                                 events),
                         new HistoryRoutes(history, host.wallClock()),
                         new ContentionRoutes(vertx, known, this::contention, host.wallClock()),
@@ -427,7 +426,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     private Future<Contention> contention(Instant since) {
         return servers.contention(live.jobs().keySet())
                 .map(kept -> kept.read(since)
-                        .recover(silent -> remembered(since, "Redis does not respond: " + silent.getMessage())))
+                        .recover(silent -> remembered(since, "Redis is unreachable: " + silent.getMessage())))
                 .orElseGet(() -> remembered(since, "this node has no Redis"));
     }
 

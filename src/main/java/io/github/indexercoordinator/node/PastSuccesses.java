@@ -51,6 +51,6 @@ record PastSuccesses(LastSuccesses successes, History history, LockOperations lo
     }
 
     private static void notFound(Throwable silent) {
-        LOG.debug("when indexers have succeeded last is not known yet: {}", silent.getMessage());
+        LOG.debug("could not read the times of the last successes: {}", silent.getMessage());
     }
 }

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.lock.Holder;
@@ -20,7 +21,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Takes locks away for people, and words it as an event. May be used from any thread. */
-public record Revoker(Configuration configuration, LockOperations locks, EventJson json, InstantSource wallClock) {
+public record Revoker(LiveConfiguration live, LockOperations locks, EventJson json, InstantSource wallClock) {
+    /** For a command, whose configuration does not change. */
+    public Revoker(Configuration configuration, LockOperations locks, EventJson json, InstantSource wallClock) {
+        this(new LiveConfiguration(configuration), locks, json, wallClock);
+    }
+
     /**
      * What was done.
      *
@@ -48,7 +54,7 @@ public record Revoker(Configuration configuration, LockOperations locks, EventJs
             Announcement told = new Announcement(
                     run.owner(), run.name(), event.event(), json.write(event).encode(), false);
             List<String> names = new ArrayList<>(List.of(run.name()));
-            names.addAll(configuration.groupLocks(run.name()));
+            names.addAll(live.current().groupLocks(run.name()));
             return locks.revoke(new Revoke(names, run.owner(), now, by, told))
                     .map(revocation -> new Answer(event, revocation));
         });
@@ -59,7 +65,7 @@ public record Revoker(Configuration configuration, LockOperations locks, EventJs
         if (holder.run().isPresent() || OwnerToken.node(holder.owner()).isEmpty()) {
             return Future.succeededFuture(holder);
         }
-        List<Future<LockStatus>> looks = configuration.indexers().values().stream()
+        List<Future<LockStatus>> looks = live.jobs().values().stream()
                 .flatMap(indexer -> Stream.concat(
                         Stream.of(indexer.id()), indexer.groups().stream().map(IndexerSettings::lockName)))
                 .distinct()
