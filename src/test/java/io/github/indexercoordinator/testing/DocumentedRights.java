@@ -10,17 +10,17 @@ public final class DocumentedRights {
 
     /** The command that makes the user {@code coordinator}, with the password {@code pw}. */
     public static String[] read() throws IOException {
-        return read("operations.md");
+        return read("coordinator");
     }
 
     /** The command that makes the user of the sentinels, {@code watcher}, with the same password. */
     static String[] ofSentinels() throws IOException {
-        return read("redis.md");
+        return read("watcher");
     }
 
-    private static String[] read(String page) throws IOException {
-        String line = Files.readAllLines(Path.of("docs", page)).stream()
-                .filter(each -> each.startsWith("ACL SETUSER "))
+    private static String[] read(String user) throws IOException {
+        String line = Files.readAllLines(Path.of("docs", "redis.md")).stream()
+                .filter(each -> each.startsWith("ACL SETUSER " + user + " "))
                 .findFirst()
                 .orElseThrow();
         return line.replace(">PASSWORD", ">pw").split(" ", -1);
