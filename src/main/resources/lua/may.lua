@@ -6,6 +6,8 @@ local refused = {}
 for _, line in ipairs(ARGV) do
   local words = {}
   for word in string.gmatch(line, '%S+') do words[#words + 1] = word end
-  if not redis.acl_check_cmd(unpack(words)) then refused[#refused + 1] = line end
+  -- A command that the server lacks raises an error; missing.lua reports those.
+  local exists, allowed = pcall(redis.acl_check_cmd, unpack(words))
+  if exists and not allowed then refused[#refused + 1] = line end
 end
 return refused

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.doctor.ClockChecks;
 import io.github.indexercoordinator.doctor.Finding;
+import io.github.indexercoordinator.doctor.MagentoKeys;
 import io.github.indexercoordinator.doctor.MysqlChecks;
 import io.github.indexercoordinator.doctor.MysqlServer;
 import io.github.indexercoordinator.doctor.NodeChecks;
@@ -20,7 +21,9 @@ import io.github.indexercoordinator.lock.redis.RedisLockStore;
 import io.github.indexercoordinator.node.FleetSide;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.node.Version;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import java.time.Duration;
@@ -29,13 +32,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the stores what {@code doctor} wants to know. For one use, on the command's event loop. */
 final class DoctorReading {
-    private static final String MANY = "1000";
 
     private final Configuration configuration;
     private final Servers servers;
@@ -81,18 +84,18 @@ final class DoctorReading {
     private Future<@Nullable Void> unlessLost(String store, Supplier<Future<@Nullable Void>> questions) {
         return questions.get().recover(cause -> {
             findings.add(Finding.silent(
-                    store, "it stopped responding: " + cause.getMessage(), "look whether it is overloaded"));
+                    store, "a check failed: " + cause.getMessage(), "check whether the server is overloaded"));
             return Future.succeededFuture();
         });
     }
 
     private Future<@Nullable Void> redis(RedisLink redis) {
-        Instant asked = Instant.now();
-        return Servers.time(redis)
-                .onSuccess(time -> clocks.put("redis", ClockChecks.ahead(asked, time, Instant.now())))
-                .compose(time -> facts(redis))
-                .onSuccess(this::tell)
-                .compose(facts -> others(redis))
+        Context context = Objects.requireNonNull(Vertx.currentContext());
+        return inspect(redis)
+                .compose(done -> others(redis))
+                .compose(done -> RedisTrial.subscription(context, configuration))
+                .onSuccess(refusal -> refusal.ifPresent(findings::add))
+                .compose(done -> clock(redis))
                 .compose(done -> servers.sentinelsPatience())
                 .onSuccess(patience -> patience.filter(
                                 watched -> configuration.mysql().isEmpty())
@@ -107,10 +110,23 @@ final class DoctorReading {
         Future<?> told = Future.succeededFuture();
         for (RedisLink other : servers.everyRedis()) {
             if (other != first && other.isUp()) {
-                told = told.compose(before -> facts(other)).onSuccess(this::tell);
+                told = told.compose(before -> inspect(other));
             }
         }
         return told;
+    }
+
+    private Future<?> inspect(RedisLink redis) {
+        return facts(redis)
+                .onSuccess(this::tell)
+                .compose(facts -> RedisTrial.commands(redis, configuration))
+                .onSuccess(fault -> fault.ifPresent(findings::add));
+    }
+
+    private Future<?> clock(RedisLink redis) {
+        Instant asked = Instant.now();
+        return Servers.time(redis)
+                .onSuccess(time -> clocks.put("redis", ClockChecks.ahead(asked, time, Instant.now())));
     }
 
     private void tell(RedisFacts facts) {
@@ -124,30 +140,9 @@ final class DoctorReading {
         Future<Optional<List<String>>> refused = RedisRights.refused(
                         redis, configuration, Servers.eventNames(configuration))
                 .otherwise(Optional.empty());
-        Future<Boolean> cache = redis.send(Request.cmd(Command.EXISTS).arg("zc:tags"))
-                .map(found -> found != null && found.toInteger() > 0)
-                .otherwise(false);
-        // That of Magento 2.4.9: cache:id_tags:..., one for each entry.
-        Future<Boolean> symfony = anyLike(redis, "cache:*tags:*");
-        Future<Boolean> sessions = anyLike(redis, "sess_*");
-        return Future.all(info, refused, cache, symfony, sessions)
-                .map(all -> new RedisFacts(
-                        redis.hostAndPort(),
-                        info.result(),
-                        refused.result(),
-                        cache.result() || symfony.result(),
-                        sessions.result()));
-    }
-
-    private static Future<Boolean> anyLike(RedisLink redis, String pattern) {
-        return redis.send(Request.cmd(Command.SCAN)
-                        .arg("0")
-                        .arg("MATCH")
-                        .arg(pattern)
-                        .arg("COUNT")
-                        .arg(MANY))
-                .map(page -> page != null && page.get(1).size() > 0)
-                .otherwise(false);
+        Future<MagentoKeys> magento = MagentoKeys.in(redis);
+        return Future.all(info, refused, magento)
+                .map(all -> new RedisFacts(redis.hostAndPort(), info.result(), refused.result(), magento.result()));
     }
 
     private Future<?> fleet() {

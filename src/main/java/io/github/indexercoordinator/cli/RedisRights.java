@@ -28,7 +28,8 @@ final class RedisRights {
                         .map(lines -> lines.stream().map(Object::toString).toList()));
     }
 
-    private static Stream<String> commands(Configuration configuration, EventNames events) {
+    /** An example of each command that a node needs. */
+    static Stream<String> commands(Configuration configuration, EventNames events) {
         String key = configuration.lockKey("doctor");
         return Stream.of(
                         onLock(key),

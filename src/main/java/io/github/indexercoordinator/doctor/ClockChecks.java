@@ -20,12 +20,12 @@ public final class ClockChecks {
      */
     public static List<Finding> of(Map<String, Duration> clocks) {
         List<Finding> findings = new ArrayList<>();
-        clocks.forEach((store, ahead) -> findings.add(of("that of " + store, "this host's", ahead)));
+        clocks.forEach((store, ahead) -> findings.add(of(store, "this host", ahead)));
         if (clocks.size() == 2) {
             List<String> stores = List.copyOf(clocks.keySet());
             Duration apart = clocks.getOrDefault(stores.get(0), Duration.ZERO)
                     .minus(clocks.getOrDefault(stores.get(1), Duration.ZERO));
-            findings.add(of("that of " + stores.get(0), "that of " + stores.get(1), apart));
+            findings.add(of(stores.get(0), stores.get(1), apart));
         }
         return findings;
     }
@@ -36,13 +36,14 @@ public final class ClockChecks {
     }
 
     private static Finding of(String one, String other, Duration ahead) {
-        String apart = one + " and " + other + " are " + ahead.abs().toMillis() + " ms apart";
+        String apart =
+                "the clocks of " + one + " and " + other + " are " + ahead.abs().toMillis() + " ms apart";
         return ahead.abs().compareTo(TOLERATED) <= 0
                 ? Finding.ok("clock", apart)
                 : Finding.warning(
                         "clock",
                         apart,
-                        "run NTP on both: leases bear it, but fences of two stores may go back, and --slot and schedules"
-                                + " name other slots");
+                        "run NTP on both; leases are not affected, but fencing tokens can decrease across stores,"
+                                + " and schedules and --slot can select different slots");
     }
 }

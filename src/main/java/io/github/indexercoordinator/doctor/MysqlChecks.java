@@ -22,17 +22,17 @@ public final class MysqlChecks {
      */
     public static List<Finding> of(MysqlServer facts, boolean sharesUser) {
         return List.of(
-                Finding.ok(MYSQL, facts.address() + " responds: " + facts.version() + ", and grants leases"),
+                Finding.ok(MYSQL, facts.address() + " (" + facts.version() + ") is up and grants leases"),
                 durability(facts),
                 sessions(facts, sharesUser));
     }
 
     private static Finding durability(MysqlServer facts) {
         return facts.flushAtCommit() == 1
-                ? Finding.ok(MYSQL, "a commit is on its disk (innodb_flush_log_at_trx_commit 1)")
+                ? Finding.ok(MYSQL, "commits are durable (innodb_flush_log_at_trx_commit 1)")
                 : Finding.warning(
                         MYSQL,
-                        "innodb_flush_log_at_trx_commit is " + facts.flushAtCommit() + ": a crash may forget leases",
+                        "innodb_flush_log_at_trx_commit is " + facts.flushAtCommit() + ": a crash can lose leases",
                         "set it to 1");
     }
 
@@ -40,13 +40,13 @@ public final class MysqlChecks {
         boolean sees = sharesUser || granted(facts, "PROCESS");
         boolean ends = sharesUser || granted(facts, "CONNECTION ADMIN", "CONNECTION_ADMIN", "SUPER");
         if (sees && ends) {
-            return Finding.ok(MYSQL, "its user may end the statements that ended commands leave behind");
+            return Finding.ok(MYSQL, "the user can kill statements left behind by stopped commands");
         }
         return Finding.warning(
                 MYSQL,
-                "its user may not " + (sees ? "end" : "see") + " the statements that ended commands leave behind,"
-                        + " so such a run " + (sees ? "waits for them" : "keeps its lock until its lease is over"),
-                "GRANT PROCESS, CONNECTION ADMIN (MySQL: CONNECTION_ADMIN; MariaDB before 10.5: SUPER) ON *.* to it");
+                "the user cannot " + (sees ? "kill" : "see") + " statements left behind by stopped commands,"
+                        + " so such a run " + (sees ? "waits for them" : "keeps its lock until the lease expires"),
+                "GRANT PROCESS, CONNECTION ADMIN (MySQL: CONNECTION_ADMIN; MariaDB before 10.5: SUPER) ON *.* to the user");
     }
 
     private static boolean granted(MysqlServer facts, String... privileges) {

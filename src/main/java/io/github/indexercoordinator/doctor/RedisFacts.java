@@ -11,15 +11,10 @@ import java.util.stream.Collectors;
  * @param address host and port
  * @param info its answer to {@code INFO}, by name
  * @param refused what of all that a coordinator sends its user may not, as {@code SET indexer_lock:price}; empty: the server cannot be asked that
- * @param magentoCache whether the database holds the tags of a Magento cache
- * @param magentoSessions whether it holds sessions of Magento
+ * @param magentoKeys what a search of the database has found
  */
 public record RedisFacts(
-        String address,
-        Map<String, String> info,
-        Optional<List<String>> refused,
-        boolean magentoCache,
-        boolean magentoSessions) {
+        String address, Map<String, String> info, Optional<List<String>> refused, MagentoKeys magentoKeys) {
     public RedisFacts {
         info = Map.copyOf(info);
     }
@@ -55,6 +50,6 @@ public record RedisFacts(
         return of("valkey_version")
                 .map(version -> "Valkey " + version)
                 .or(() -> of("redis_version").map(version -> "Redis " + version))
-                .orElse("a Redis that may not be asked its version");
+                .orElse("version unknown");
     }
 }

@@ -25,17 +25,21 @@ public final class StoreChecks {
     public static Finding silence(String store, String code, String why) {
         return switch (code) {
             case "READONLY" ->
-                Finding.problem(store, why, "let redis.uris name the primary; in the midst of a failover, wait");
-            case "NOPERM" -> Finding.problem(store, why, "grant it; docs/operations.md has the whole ACL SETUSER line");
-            case "MISCONF" -> Finding.silent(store, why, "free space on its disk; it takes writes again by itself");
+                Finding.problem(store, why, "point redis.uris at the primary, or wait if a failover is in progress");
+            case "NOPERM" -> Finding.problem(store, why, RedisChecks.GRANT);
+            case "MISCONF" -> Finding.silent(store, why, "free space on its disk; Redis then accepts writes again");
             case "OOM" -> Finding.silent(store, why, "free memory, or raise maxmemory");
+            case "NOREPLICAS" -> Finding.silent(store, why, "restore its replicas, or lower min-replicas-to-write");
+            case "1205" ->
+                Finding.silent(store, why, "a backup or another session has locked the table; see SHOW PROCESSLIST");
+            case "1047" -> Finding.silent(store, why, "connect to a Galera member that has quorum");
             default ->
                 Finding.silent(
                         store,
                         why,
                         why.contains(CauseText.UNKNOWN_HOST)
                                 ? "correct the name in " + (store.equals("mysql") ? "mysql.uri" : "redis.uris")
-                                : "see that it runs, is reached from here, and lets this user in");
+                                : "check that the server is running, is reachable, and accepts these credentials");
         };
     }
 
@@ -49,7 +53,7 @@ public final class StoreChecks {
         return indexers.stream()
                 .min(Comparator.comparing(StoreChecks::tolerated))
                 .map(weakest -> {
-                    String runs = "runs of " + weakest.id() + " live through " + TimeText.of(tolerated(weakest))
+                    String runs = "runs of " + weakest.id() + " survive " + TimeText.of(tolerated(weakest))
                             + " without Redis; a failover takes about " + TimeText.of(outage);
                     return tolerated(weakest).compareTo(outage) >= 0
                             ? Finding.ok("redis", runs)

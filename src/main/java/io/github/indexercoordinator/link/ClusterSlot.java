@@ -77,12 +77,12 @@ public record ClusterSlot(List<RedisAddress> nodes, String key) implements Redis
             }
         }
         return Future.failedFuture(
-                LinkFailure.notSent(node.hostAndPort() + " knows no node with the slot of our keys"));
+                LinkFailure.notSent(node.hostAndPort() + " reports no primary for the hash slot of the lock keys"));
     }
 
     private static LinkFailure refusal(RedisAddress node, LinkFailure cause) {
         return String.valueOf(cause.getMessage()).contains("cluster support disabled")
-                ? new LinkFailure(Kind.FAULT, LinkFailure.UNFIT, node.hostAndPort() + " is in no cluster")
+                ? new LinkFailure(Kind.FAULT, LinkFailure.UNFIT, node.hostAndPort() + " is not in cluster mode")
                 : cause;
     }
 }

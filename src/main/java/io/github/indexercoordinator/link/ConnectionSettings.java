@@ -18,7 +18,7 @@ final class ConnectionSettings {
             return new URI(address);
         } catch (URISyntaxException e) {
             // Neither the text nor the cause may be shown: a password can stand in both.
-            throw new IllegalArgumentException("not an address: character " + e.getIndex() + ": " + e.getReason());
+            throw new IllegalArgumentException("invalid address at character " + e.getIndex() + ": " + e.getReason());
         }
     }
 

@@ -104,7 +104,7 @@ public record MysqlAddress(
         boolean mysql = "mysql".equals(uri.getScheme()) || "mysqls".equals(uri.getScheme());
         if (!mysql || uri.getRawAuthority() == null || uri.getRawPath().length() < 2) {
             throw new IllegalArgumentException(
-                    "invalid MySQL address; expected" + " mysql://user@host:port/database, or mysqls:// for TLS");
+                    "invalid MySQL address; expected mysql://user@host:port/database, or mysqls:// for TLS");
         }
     }
 }

@@ -77,9 +77,12 @@ final class MysqlConnector {
     private LinkFailure loginFailure(Throwable cause) {
         LinkFailure failure = MysqlErrors.of(cause);
         String reason = String.valueOf(failure.getMessage());
-        if (cause instanceof ClosedConnectionException) {
-            // The client does not read an error that the server sends in place of its handshake.
-            reason = "the server closed the connection; it may have reached max_connections or be shutting down";
+        if (cause instanceof ClosedConnectionException
+                || cause instanceof IndexOutOfBoundsException
+                || reason.startsWith("minimumReadableBytes")) {
+            // The client cannot decode an error that the server sends in place of its handshake.
+            reason =
+                    "the server refused the connection; it may have reached max_connections, be shutting down, or not allow this host";
         } else if (failure.code().equals(ACCESS_DENIED) && !address.encrypted()) {
             reason += " (if the password is correct and the account uses caching_sha2_password, enable TLS on the"
                     + " server and use mysqls://, or log in once with the mysql client)";

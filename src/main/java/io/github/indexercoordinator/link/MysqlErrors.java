@@ -39,11 +39,11 @@ final class MysqlErrors {
     static String advice(String code) {
         return switch (code) {
             case "1045", "1698", "1130" ->
-                "check user and password in mysql.uri, and from where the server lets them in";
+                "check the user and password, and that the account may connect from this host";
             case "1044", "1049" -> "check the database in mysql.uri, and whether the user may use it";
-            case "TLS" -> "check mysql.tls: the ca that vouches for the server, the host name, our own certificate";
-            case "FILE" -> "write it anew, for the node's user to read";
-            default -> "see the message";
+            case "TLS" -> "check mysql.tls: the CA, the host name and the client certificate";
+            case "FILE" -> "make sure the file exists and the node's user can read it";
+            default -> "see docs/mysql.md for the required table and grants";
         };
     }
 }

@@ -61,7 +61,7 @@ public final class MysqlSessions implements DatabaseSessions {
         try {
             return Stream.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
-            LOG.debug("{} has no address now", host);
+            LOG.debug("cannot resolve {}", host);
             return Stream.empty();
         }
     }
@@ -99,7 +99,7 @@ public final class MysqlSessions implements DatabaseSessions {
     }
 
     private Future<?> kill(long session) {
-        LOG.debug("ending session {}, whose client is gone", session);
+        LOG.debug("killing session {}, whose client is gone", session);
         // That it is gone is an error too, which the next look shows.
         return link.query("KILL CONNECTION " + session).onFailure(this::tell);
     }
@@ -107,13 +107,13 @@ public final class MysqlSessions implements DatabaseSessions {
     private void tell(Throwable cause) {
         boolean refused = cause instanceof LinkFailure failure && MISSING_RIGHTS.contains(failure.code());
         if (!refused) {
-            LOG.debug("sessions whose clients are gone cannot be ended now", cause);
+            LOG.debug("cannot kill the sessions of a stopped command", cause);
         } else if (missingRightsTold.compareAndSet(false, true)) {
             LOG.atWarn()
                     .addKeyValue("cause", cause.getMessage())
                     .log(
-                            "statements that ended commands have left in MySQL cannot be ended, so their locks are left to run"
-                                    + " out; GRANT PROCESS, CONNECTION ADMIN (MySQL: CONNECTION_ADMIN; MariaDB before 10.5: SUPER) ON *.* TO the user {}",
+                            "cannot kill the MySQL statements of stopped commands, so their locks are held until they"
+                                    + " expire; GRANT PROCESS, CONNECTION ADMIN (MySQL: CONNECTION_ADMIN; MariaDB before 10.5: SUPER) ON *.* TO the user {}",
                             link.address().user());
         }
     }

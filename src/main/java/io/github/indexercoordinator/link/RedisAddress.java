@@ -108,7 +108,7 @@ public record RedisAddress(
         boolean redis = "redis".equals(uri.getScheme()) || "rediss".equals(uri.getScheme());
         if (!isUnixSocket(uri) && (!redis || uri.getRawAuthority() == null)) {
             throw new IllegalArgumentException(
-                    "invalid Redis address; expected" + " redis://host:port/database, or rediss:// for TLS");
+                    "invalid Redis address; expected redis://host:port/database, or rediss:// for TLS");
         }
     }
 }

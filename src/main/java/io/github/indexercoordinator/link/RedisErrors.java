@@ -51,12 +51,11 @@ final class RedisErrors {
     static String advice(String code) {
         return switch (code) {
             case "WRONGPASS" -> "check the user name and password in the configuration against the server's ACL";
-            case "NOAUTH" -> "the server wants a password: set redis.password or redis.passwordFile";
-            case "TLS" ->
-                "check the TLS settings: the ca that vouches for the server, the host name, our own certificate";
+            case "NOAUTH" -> "the server requires a password: set redis.password or redis.passwordFile";
+            case "TLS" -> "check the TLS settings: the CA, the host name and the client certificate";
             case LinkFailure.UNFIT -> "check redis.topology, redis.uris and redis.sentinelMaster";
-            case "FILE" -> "write it anew, for the node's user to read";
-            case "NOPERM" -> "let this user use the command, key or channel named (ACL SETUSER)";
+            case "FILE" -> "make sure the file exists and the node's user can read it";
+            case "NOPERM" -> "grant the user this command, key or channel with ACL SETUSER";
             default -> "correct the address, the database number or the password in the configuration";
         };
     }

@@ -88,7 +88,7 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
 
     private static Answer answer(@Nullable Response address, @Nullable Response state) {
         if (address == null || state == null) {
-            throw new IllegalStateException("a sentinel that shows a group has its address");
+            throw new IllegalStateException("the sentinel returned no address for the master");
         }
         return new Answer(
                 address.get(0).toString(),
@@ -102,7 +102,7 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
             return cause;
         }
         boolean unknown = String.valueOf(cause.getMessage()).contains("No such master");
-        String why = unknown ? " knows no group of this name" : " is no sentinel";
+        String why = unknown ? " does not monitor a master with this name" : " is not a sentinel";
         return new LinkFailure(Kind.FAULT, LinkFailure.UNFIT, sentinel.hostAndPort() + why);
     }
 

@@ -1,11 +1,14 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.RedisProcess;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code doctor} on a real Redis that is not what locks need. */
 final class DoctorRedisIT extends OneRedis {
@@ -13,14 +16,14 @@ final class DoctorRedisIT extends OneRedis {
     void aReplicaIsAProblem() throws Exception {
         try (RedisProcess primary = new RedisProcess()) {
             site.redis.follow(primary.start());
-            problem("is a replica, and locks need the primary", "let redis.uris name the primary");
+            problem("is a replica, and locks need the primary", "point redis.uris at the primary");
         }
     }
 
     @Test
     void aUserWhoMayRunNoScriptIsAProblem() throws Exception {
         site.probe.tell("acl", "setuser", "default", "-eval");
-        problem("no permissions to run the 'eval' command", "docs/operations.md");
+        problem("no permissions to run the 'eval' command", "docs/redis.md");
     }
 
     @Test
@@ -55,7 +58,41 @@ final class DoctorRedisIT extends OneRedis {
     void aCacheOfMagento249BesideTheLocksIsWarnedOf() throws Exception {
         site.probe.tell("sadd", "cache:id_tags:69d_global__config", "config");
         String out = site.type("doctor").out();
-        assertTrue(out.contains("this database holds a Magento cache as well"), out);
+        assertTrue(out.contains("this database also holds a Magento cache"), out);
+    }
+
+    @Test
+    void cacheIsFoundAmongManyKeysWithoutExists() throws Exception {
+        site.probe.tell("debug", "populate", 20_000);
+        site.probe.tell("sadd", "zc:tags", "config");
+        site.probe.tell("acl", "setuser", "default", "-exists");
+        assertThat(site.type("doctor").out()).contains("also holds a Magento cache");
+        site.probe.tell("acl", "setuser", "default", "-scan");
+        assertThat(site.type("doctor").out()).contains("could not check whether Magento");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PSUBSCRIBE", "XADD"})
+    void missingCommandIsAProblem(String command) throws Exception {
+        try (RedisProcess reduced = new RedisProcess("--rename-command", command, "").start()) {
+            site.close();
+            site = new OperationsSite(directory, "price: {}", "redis: { uris: [" + reduced.uri() + "] }");
+            problem("does not support " + command, "docs/redis.md");
+        }
+    }
+
+    @Test
+    void refusedSubscriptionIsAProblem() throws Exception {
+        site.probe.tell("acl", "setuser", "default", "-psubscribe");
+        problem("PSUBSCRIBE failed", "docs/redis.md");
+    }
+
+    @Test
+    void serverThatRejectsWritesIsDown() throws Exception {
+        site.probe.tell("config", "set", "min-replicas-to-write", "1");
+        Spoken spoken = site.type("doctor");
+        assertThat(spoken.exitCode()).isEqualTo(69);
+        assertThat(spoken.out()).contains("NOREPLICAS");
     }
 
     private void problem(String what, String advice) {

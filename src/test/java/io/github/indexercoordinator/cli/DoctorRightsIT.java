@@ -32,12 +32,12 @@ final class DoctorRightsIT {
             assertEquals("OK", admin.ask(DocumentedRights.read()));
             Spoken enough = site.type("doctor");
             assertEquals(0, enough.exitCode(), enough.out());
-            assertTrue(enough.out().contains("its user may do all that a coordinator does"), enough.out());
+            assertTrue(enough.out().contains("the user has all required permissions"), enough.out());
 
             assertEquals("OK", admin.ask("ACL", "SETUSER", "coordinator", "-pttl"));
             Spoken missing = site.type("doctor");
             assertEquals(78, missing.exitCode(), missing.out());
-            assertTrue(missing.out().contains("its user may not PTTL indexer_lock:doctor"), missing.out());
+            assertTrue(missing.out().contains("the user may not PTTL indexer_lock:doctor"), missing.out());
         }
     }
 }

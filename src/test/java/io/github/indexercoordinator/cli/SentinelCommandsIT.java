@@ -58,7 +58,7 @@ final class SentinelCommandsIT {
             Spoken doctor = site.type("doctor");
             assertTrue(doctor.out().contains("a primary"), doctor.out());
             assertTrue(
-                    doctor.out().contains("runs of price live through 44 s without Redis; a failover takes about 6 s"),
+                    doctor.out().contains("runs of price survive 44 s without Redis; a failover takes about 6 s"),
                     doctor.out());
             assertEquals(List.of("[]", "[]", "[]"), redis.refusals());
         }
@@ -70,13 +70,13 @@ final class SentinelCommandsIT {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings("shopp"))) {
             Spoken spoken = site.type(command);
             assertEquals(78, spoken.exitCode(), spoken.err());
-            assertTrue(spoken.err().contains("knows no group of this name"), spoken.err());
+            assertTrue(spoken.err().contains("does not monitor a master with this name"), spoken.err());
         }
     }
 
     @Test
     void aNodeEndsForThatToo() throws Exception {
-        nodeEnds(settings("shopp"), "knows no group of this name");
+        nodeEnds(settings("shopp"), "does not monitor a master with this name");
     }
 
     @ParameterizedTest
@@ -91,7 +91,7 @@ final class SentinelCommandsIT {
     void aServerIsNotTakenForASentinel() throws Exception {
         String settings = "redis: { topology: sentinel, sentinelMaster: shop, uris: [\"%s\"] }"
                 .formatted(redis.first().uri());
-        refused(settings, "is no sentinel");
+        refused(settings, "is not a sentinel");
     }
 
     @Test

@@ -31,10 +31,10 @@ final class RedisChecksTest {
     @ParameterizedTest
     @CsvSource({
         "maxmemory_policy:noeviction, maxmemory_policy:allkeys-lru, WARNING, maxmemory-policy is allkeys-lru",
-        "maxmemory:0, maxmemory:100, PROBLEM, nine tenths of its memory",
+        "maxmemory:0, maxmemory:100, PROBLEM, 90% of maxmemory",
         "aof_enabled:1, aof_enabled:0, WARNING, appendonly is off",
         "aof_last_write_status:ok, aof_last_write_status:err, PROBLEM, could not write",
-        "aof_enabled:1, '', WARNING, may not ask whether it keeps its data",
+        "aof_enabled:1, '', WARNING, cannot check persistence",
     })
     void aLineThatDiffersIsFound(String healthy, String ill, Grade grade, String words) {
         List<Finding> troubles = troubles(HEALTHY.replace(healthy, ill));
@@ -47,7 +47,7 @@ final class RedisChecksTest {
     @Test
     void whatIsRefusedIsNamed() {
         List<Finding> troubles = troubles(new RedisFacts(
-                "r:1", RedisFacts.read(HEALTHY), Optional.of(List.of("PTTL indexer_lock:doctor")), false, false));
+                "r:1", RedisFacts.read(HEALTHY), Optional.of(List.of("PTTL indexer_lock:doctor")), MagentoKeys.NONE));
         assertTrue(troubles.get(0).what().contains("may not PTTL indexer_lock:doctor"), troubles::toString);
         assertEquals(Grade.PROBLEM, troubles.get(0).grade());
     }
@@ -55,19 +55,19 @@ final class RedisChecksTest {
     @Test
     void aCacheInTheSameDatabaseIsAWarning() {
         List<Finding> troubles =
-                troubles(new RedisFacts("r:1", RedisFacts.read(HEALTHY), Optional.of(List.of()), true, false));
+                troubles(new RedisFacts("r:1", RedisFacts.read(HEALTHY), Optional.of(List.of()), MagentoKeys.CACHE));
         assertTrue(troubles.get(0).what().contains("cache:flush would delete the locks"), troubles::toString);
     }
 
     @Test
     void aServerThatTellsNothingIsOnlyDoubted() {
-        List<Finding> troubles = troubles(new RedisFacts("r:1", Map.of(), Optional.empty(), false, false));
+        List<Finding> troubles = troubles(new RedisFacts("r:1", Map.of(), Optional.empty(), MagentoKeys.NONE));
         assertEquals(3, troubles.size(), troubles::toString);
         assertTrue(troubles.stream().allMatch(finding -> finding.grade() == Grade.WARNING), troubles::toString);
     }
 
     private static List<Finding> troubles(String info) {
-        return troubles(new RedisFacts("r:1", RedisFacts.read(info), Optional.of(List.of()), false, false));
+        return troubles(new RedisFacts("r:1", RedisFacts.read(info), Optional.of(List.of()), MagentoKeys.NONE));
     }
 
     private static List<Finding> troubles(RedisFacts facts) {

@@ -39,7 +39,7 @@ final class StoreChecksTest {
         List<IndexerSettings> indexers = List.of(indexer("price", 60), indexer("stock", 30));
         Finding slow = StoreChecks.failover(Duration.ofSeconds(30), indexers).orElseThrow();
         assertEquals(Grade.WARNING, slow.grade());
-        assertEquals("runs of stock live through 14 s without Redis; a failover takes about 35 s", slow.what());
+        assertEquals("runs of stock survive 14 s without Redis; a failover takes about 35 s", slow.what());
         Finding quick = StoreChecks.failover(Duration.ofSeconds(9), indexers).orElseThrow();
         assertEquals(Grade.OK, quick.grade());
     }

@@ -23,8 +23,10 @@ final class RedisRestartIT extends DoorSite {
         String configuration = Files.readString(folder.resolve("web1.yaml"));
         Path waiting = Files.writeString(
                 folder.resolve("waiting.yaml"), configuration.replace("redis: {", "redis: { waitAfterStart: true,"));
-        Process relayed = call(launcher, "/none", "exec", "relayed", "--", "cat");
-        CoordinatorProcess direct = command("-c", "web1.yaml", "exec", "direct", "--", "cat");
+        Process relayed = call(launcher, "/none", "exec", "price", "--", "cat");
+        Files.writeString(
+                folder.resolve("direct.yaml"), configuration.replace("indexers: {", "indexers: { direct: {},"));
+        CoordinatorProcess direct = command("-c", "direct.yaml", "exec", "direct", "--", "cat");
         try (Program holder = new Program(socket("web1"));
                 Program late = new Program(socket("web1"))) {
             assertThat(holder.ask("lock 10 report")).startsWith("ok");
@@ -36,23 +38,23 @@ final class RedisRestartIT extends DoorSite {
             eventually("all three have renewed", this::allHeld);
             assertThat(holder.ask("held")).startsWith("ok");
             assertThat(late.ask("lock 0 other")).startsWith("silent").contains("Redis has restarted");
-            Process refused = call(launcher, JAVA_HOME, "exec", "other", "--", "touch", "ran");
-            assertThat(refused.waitFor()).isEqualTo(69);
-            assertThat(refused.errorReader().readLine()).contains("Redis has restarted");
-            CoordinatorProcess fresh = command("-c", waiting.toString(), "exec", "other", "--", "touch", "ran");
-            assertThat(fresh.exitCode()).isEqualTo(69);
-            assertThat(fresh.err()).contains("Redis has restarted");
-            assertThat(folder.resolve("ran")).doesNotExist();
-
             relayed.getOutputStream().close();
             direct.type("");
             assertThat(relayed.waitFor()).isZero();
             assertThat(direct.exitCode()).isZero();
+
+            Process refused = call(launcher, JAVA_HOME, "exec", "price", "--", "touch", "ran");
+            assertThat(refused.waitFor()).isEqualTo(69);
+            assertThat(refused.errorReader().readLine()).contains("Redis has restarted");
+            CoordinatorProcess fresh = command("-c", waiting.toString(), "exec", "price", "--", "touch", "ran");
+            assertThat(fresh.exitCode()).isEqualTo(69);
+            assertThat(fresh.err()).contains("Redis has restarted");
+            assertThat(folder.resolve("ran")).doesNotExist();
         }
     }
 
     private boolean allHeld() throws IOException {
-        return redis.ask("EXISTS", "app_lock:report", "app_lock:relayed", "app_lock:direct")
+        return redis.ask("EXISTS", "app_lock:report", "indexer_lock:price", "indexer_lock:direct")
                 .equals("3");
     }
 }

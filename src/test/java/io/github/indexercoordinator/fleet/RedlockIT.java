@@ -164,7 +164,7 @@ final class RedlockIT {
     @Test
     void aSetUpThatCannotWorkIsRefused() throws Exception {
         int port = servers.get(0).port();
-        assertRefused(List.of(port, servers.get(1).port(), lines.get(0).get(0).port()), "one and the same server");
+        assertRefused(List.of(port, servers.get(1).port(), lines.get(0).get(0).port()), "are the same server");
         servers.get(1).follow(servers.get(0));
         assertRefused(servers.stream().map(RedisProcess::port).toList(), "is a replica");
     }

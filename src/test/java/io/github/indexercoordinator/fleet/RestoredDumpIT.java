@@ -30,7 +30,7 @@ final class RestoredDumpIT {
         mysql.tell("CREATE OR REPLACE DATABASE production");
         Node production = start("production");
         assertThat(production.request("feed", "t-1").getString("event")).isEqualTo("lock-won");
-        production.intervene("POST", "/api/indexers/mail/pause");
+        production.intervene("PUT", "/api/pauses/mail");
         assertThat(production.request("mail", "t-2").getString("reason")).isEqualTo("paused");
         mysql.tell("CREATE OR REPLACE TABLE indexer_lock LIKE production.indexer_lock");
         mysql.tell("INSERT INTO indexer_lock SELECT * FROM production.indexer_lock");

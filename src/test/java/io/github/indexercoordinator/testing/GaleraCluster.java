@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.testing;
 
+import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -28,6 +29,7 @@ public final class GaleraCluster extends ServerProcess {
         int seedPort = RedisProcess.freePort();
         startMember(seedPort, "", 1);
         startMember(RedisProcess.freePort(), "127.0.0.1:" + seedPort, 2);
+        replicateAccount();
         runs(new ProcessBuilder(
                         haproxy.get().toString(),
                         "-db",
@@ -52,6 +54,31 @@ public final class GaleraCluster extends ServerProcess {
                         .formatted(groupPort, RedisProcess.freePort(), weight));
         members.add(member);
         member.start();
+    }
+
+    /** A joining member rejects the statements of its init file, so it gets the account from the first. */
+    private void replicateAccount() throws Exception {
+        eventually(
+                "the second member has the account",
+                () -> succeeds(
+                                member(0),
+                                "CREATE USER IF NOT EXISTS test@'127.0.0.1'; GRANT ALL ON *.* TO test@'127.0.0.1'")
+                        && succeeds(member(1), "DO 0"));
+    }
+
+    private static boolean succeeds(MariadbProcess member, String sql) throws Exception {
+        return new ProcessBuilder(
+                                member.client().toString(),
+                                "--no-defaults",
+                                "-h127.0.0.1",
+                                "-P" + member.port(),
+                                "-utest",
+                                "-e",
+                                sql)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start()
+                        .waitFor()
+                == 0;
     }
 
     /** Without {@code on-marked-down shutdown-sessions}, so open connections stay with a failed member. */
