@@ -3,7 +3,9 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.NativeText;
 import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -86,6 +88,10 @@ public final class CommandLines {
             }
             if (failure instanceof CommandStartException unfitHost) {
                 err.println(Terminal.text(unfitHost.getMessage()));
+                return ExitCode.CONFIGURATION.value();
+            }
+            if (failure instanceof InvalidPathException path && !NativeText.survives(path.getInput())) {
+                err.println(Terminal.text(NativeText.refusal("the path " + path.getInput())));
                 return ExitCode.CONFIGURATION.value();
             }
             return internal(failure, err);

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.LockTarget;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -112,13 +113,17 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private Exec.Order order(Configuration configuration) throws CommandFailure {
+    private Exec.Order order(Configuration configuration) throws CommandFailure, InterruptedException {
         if (command.isEmpty()) {
             throw misused("Missing command: exec JOB... -- COMMAND...");
         }
         LockTarget target = LockTarget.of(configuration, names(configuration));
         // A resume waits one TTL at most: by then the guard has killed the command.
         Duration patience = resumed == null ? patience() : target.terms().ttl();
+        if (resumed == null && configuration.door().isPresent()) {
+            Path socket = Path.of(configuration.door().get().socket());
+            patience = new RecoveryWait(socket, root.host().clock()).await(target.primary(), patience);
+        }
         return new Exec.Order(target, patience, patience, RunInfo.exec(configuration.node()), resumed != null);
     }
 

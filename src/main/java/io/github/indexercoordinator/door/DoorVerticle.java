@@ -233,6 +233,16 @@ public final class DoorVerticle extends VerticleBase {
         return here.future();
     }
 
+    /** Why this lock cannot be granted after a Redis restart; empty if a store that kept its data is up. */
+    Optional<String> restartWait(String name) {
+        Duration ttl =
+                LockTarget.of(configuration.current(), List.of(name)).terms().ttl();
+        boolean anyStoreGrants = stores.locks().members().stream()
+                .anyMatch(member -> !stores.health().silent(member.name())
+                        && member.store().age().compareTo(ttl) >= 0);
+        return anyStoreGrants ? Optional.empty() : stores.locks().restartWait(ttl);
+    }
+
     Future<List<String>> page(List<String> named, boolean coloured) {
         return statusPage.apply(named, coloured);
     }

@@ -120,6 +120,10 @@ final class Visitor {
                 case "exec" -> exec(List.of(rest.split("\\s+")), Optional.empty());
                 case "resume" -> resume(List.of(rest.split("\\s+")));
                 case "trigger" -> trigger(List.of(rest.split("\\s+")));
+                case "recovering" ->
+                    Future.succeededFuture(door.restartWait(rest)
+                            .map(reason -> OK + " " + reason)
+                            .orElse(NO));
                 case "page" -> page(List.of(rest.split("\\s+")));
                 case "status" -> door.status(rest).map(status -> OK + " " + status);
                 default ->

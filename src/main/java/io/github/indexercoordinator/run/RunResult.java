@@ -25,9 +25,9 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
     public Optional<String> signal() {
         int signal = exitCode - SIGNALS;
         if (signal == KILL) {
-            return Optional.of("killed by signal 9, perhaps because memory ran out");
+            return Optional.of("killed by signal 9, possibly out of memory");
         }
-        return signal > 0 && signal <= MOST_SIGNALS ? Optional.of("ended by signal " + signal) : Optional.empty();
+        return signal > 0 && signal <= MOST_SIGNALS ? Optional.of("killed by signal " + signal) : Optional.empty();
     }
 
     /** A command that could not be started, with the exit code that a shell gives then. */

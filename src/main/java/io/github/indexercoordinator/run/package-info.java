@@ -1,6 +1,6 @@
 /**
- * The runs of this node. {@link io.github.indexercoordinator.run.Indexer} decides what an indexer does next and when it looks, {@link
- * io.github.indexercoordinator.run.Run} is the life of one run, from lock-won to released. Start with these two.
+ * Work under locks. {@code Indexer} waits for a job's locks, and {@code Run} executes the job's plan. {@code Exec} waits
+ * for the locks of {@code exec} and of socket clients. {@code LeasedWork} keeps all of them under their lease.
  */
 @NullMarked
 package io.github.indexercoordinator.run;

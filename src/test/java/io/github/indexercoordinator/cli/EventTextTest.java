@@ -27,7 +27,7 @@ final class EventTextTest {
                 "{'event':'released','outcome':'failed','exitCode':3}                | failed, exit code 3",
                 "{'event':'released','outcome':'failed','exitCode':'3','durationMs':{}} | failed",
                 "{'event':'released','outcome':'failed','detail':'needs-repair','exitCode':1} | failed (needs-repair), exit code 1",
-                "{'event':'released','outcome':'failed','exitCode':137}              | failed, killed by signal 9, perhaps because memory ran out",
+                "{'event':'released','outcome':'failed','exitCode':137}              | failed, killed by signal 9, possibly out of memory",
                 "{'event':'released','outcome':'interrupted','exitCode':143}         | interrupted, exit code 143",
                 "{'event':'lock-lost','cause':'taken'}                               | lost its lock, taken",
                 "{'event':'queued','reason':'group'}                                 | queued, waiting for its group",

@@ -51,16 +51,20 @@ abstract class DoorSite {
 
     @CanIgnoreReturnValue
     CoordinatorProcess node(String name, String more) throws Exception {
+        return node(name, "command: [touch, \"ran-{indexer}\"]", more);
+    }
+
+    CoordinatorProcess node(String name, String defaults, String more) throws Exception {
         Path file = Files.writeString(
                 folder.resolve(name + ".yaml"), """
                 node: %s
                 redis: { uris: [%s] }
                 http: { port: 0 }
                 door: { socket: %s }
-                defaults: { directory: %s, command: [touch, "ran-{indexer}"] }
+                defaults: { directory: %s, %s }
                 indexers: { price: { group: catalog }, stock: { group: catalog } }
                 %s
-                """.formatted(name, redis.uri(), socket(name), folder, more));
+                """.formatted(name, redis.uri(), socket(name), folder, defaults, more));
         CoordinatorProcess node = command("-c", file.toString(), "run");
         eventually(
                 "it listens", () -> node.out().contains("started") || node.err().contains("started"));
@@ -90,6 +94,8 @@ abstract class DoorSite {
         command.addAll(List.of(arguments));
         ProcessBuilder call = new ProcessBuilder(command).directory(folder.toFile());
         call.environment().put("JAVA_HOME", java);
+        call.environment().put("XDG_CACHE_HOME", "/dev/null"); // each copy of the jar would get a class archive
+
         Process cron = call.start();
         programs.add(cron);
         return cron;

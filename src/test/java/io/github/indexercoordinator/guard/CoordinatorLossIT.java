@@ -2,6 +2,7 @@ package io.github.indexercoordinator.guard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
 import io.github.indexercoordinator.testing.Signal;
@@ -44,6 +45,16 @@ class CoordinatorLossIT {
     void nothingOutlivesTheLease(String signal, Streams streams) throws IOException {
         start(GuardedCoordinator.start(runId, streams, STUBBORN));
         Signal.send(signal, coordinator().pid());
+        assertNothingAfterTheLease();
+    }
+
+    @Test
+    void stoppedGuardIsResumedWhenItsNodeDies() throws Exception {
+        assumeTrue(GuardTools.find().child().contains("setpriv"), "needs setpriv --pdeathsig");
+        start(GuardedCoordinator.start(runId, Streams.CAPTURED, STUBBORN));
+        Signal.send("STOP", coordinator().pid());
+        Signal.send("STOP", HostProcesses.guardOf(runId));
+        Signal.send("KILL", coordinator().pid());
         assertNothingAfterTheLease();
     }
 
