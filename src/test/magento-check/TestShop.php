@@ -12,7 +12,7 @@ final class TestShop
 {
     public const WORK = 'var/probe';
     private const PRODUCTS = 40;
-    private const INDEX_TABLES = '/^(catalog_product_index_(price|eav)(_ws\d+)?(_cg\d+)?|cataloginventory_stock_status'
+    private const INDEX_TABLES = '/^(catalog_product_index_(price|eav)(_ws\d+|_cg\d+)*|cataloginventory_stock_status'
         . '|catalog_category_product_index_store\d+|catalogrule_product(_price)?|customer_grid_flat)$/';
 
     /** @var list<int> */

@@ -107,6 +107,11 @@ final class ViewUpdater
             }
         } catch (Throwable $error) {
             $this->journal->commit($predicted);
+            // Magento's own reset is lost if it ran inside a transaction that the view left open.
+            $this->shop->database->execute(
+                "UPDATE {mview_state} SET status = 'idle' WHERE view_id = ? AND status = 'working'",
+                [$id]
+            );
             throw $error;
         }
         $this->journal->commit([]);

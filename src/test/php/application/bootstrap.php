@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Fake;
 
 // Replaces Magento's app/bootstrap.php. Every Magento type becomes an alias of one of the fakes in this directory.
+// phpcs:disable PSR1.Files.SideEffects -- Magento's bootstrap defines it too
 define('BP', getcwd());
 spl_autoload_register(static function (string $class): void {
     $name = basename(strtr($class, '\\', '/'));

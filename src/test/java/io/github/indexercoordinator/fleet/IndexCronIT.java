@@ -163,8 +163,11 @@ final class IndexCronIT {
         shop.change(PRICE, 7);
         start("web1");
         awaitTrace("index catalog_product_price 7");
+        try (CoordinatorProcess early = command("", "exec --all --wait=1s -- true")) {
+            assertThat(early.exitCode()).as(early.err()).isEqualTo(124);
+        }
         try (CoordinatorProcess deploy = command("", "exec --all --wait=2m -- grep -q purge var/trace")) {
-            eventually("exec waits", () -> deploy.err().contains(CRON));
+
             shop.set("release", "now");
             assertThat(deploy.exitCode()).as(deploy.err()).isZero();
         }
