@@ -31,9 +31,13 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
     /**
      * Compares the two configurations.
      *
-     * @throws ConfigurationException if the new leases are too short for the store timeouts that stay active
+     * @throws ConfigurationException if the file is empty, or its leases are too short for the active store timeouts
      */
     public static ReloadPlan of(Configuration active, Configuration loaded) throws ConfigurationException {
+        if (loaded.settings().source().isBlank() && !active.settings().source().isBlank()) {
+            // Usually a file that is being written, or a full disk. Applying it would remove every job.
+            throw new ConfigurationException(List.of(loaded.file() + ": is empty; restore it and reload again"));
+        }
         Map<String, Setting> settings = new HashMap<>(loaded.settings().byPath());
         List<String> restartRequired = new ArrayList<>();
         active.settings().byPath().forEach((path, setting) -> {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import java.io.StringReader;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
@@ -21,6 +22,9 @@ final class YamlParser {
     /** The library's default of 50 is too low for many jobs that share one anchor. */
     private static final int MAX_ALIASES = 10_000;
 
+    /** Pasting from a web page leaves no-break spaces in indentation and after keys, where YAML reads them as text. */
+    private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?m)^ *(?:- *|[\\w.-]+:)?\\xA0");
+
     private YamlParser() {}
 
     /** The root node; a null scalar if the text is empty. */
@@ -31,19 +35,33 @@ final class YamlParser {
                 return compose(yaml.toString(), file);
             } catch (MarkedYAMLException e) {
                 if (!replaceSeparatorTab(yaml, e.getProblemMark())) {
+                    rejectPasteArtifacts(text, file);
                     throw new UnfitException(place(file, e.getProblemMark()), "invalid YAML: " + explain(e));
                 }
             } catch (ReaderException e) {
-                int line = text.substring(0, Math.max(0, text.indexOf(e.getCodePoint())))
-                        .split("\n", -1)
-                        .length;
                 throw new UnfitException(
-                        file.atLine(line),
+                        lineAt(file, text, Math.max(0, text.indexOf(e.getCodePoint()))),
                         "invalid YAML: remove the control character U+%04X".formatted(e.getCodePoint()));
             } catch (YAMLException e) {
                 throw new UnfitException(file, "invalid YAML: too many aliases or levels of nesting");
             }
         }
+    }
+
+    private static void rejectPasteArtifacts(String text, Place file) throws UnfitException {
+        Matcher space = NO_BREAK_SPACE.matcher(text);
+        if (space.find()) {
+            throw new UnfitException(
+                    lineAt(file, text, space.start()),
+                    "invalid YAML: replace the no-break space (U+00A0) with a space");
+        }
+        if (text.startsWith("```")) {
+            throw new UnfitException(file.atLine(1), "invalid YAML: remove the Markdown ``` lines");
+        }
+    }
+
+    private static Place lineAt(Place file, String text, int index) {
+        return file.atLine(text.substring(0, index).split("\n", -1).length);
     }
 
     static Place place(Place file, @Nullable Mark mark) {

@@ -113,6 +113,6 @@ final class CommandScriptIT {
         Files.writeString(directory.resolve("state"), "where its folder would be");
         Answer answer = new CommandScript(directory, cache).call("-c", "c.yaml", "run");
         assertEquals(ExitCode.INTERNAL.value(), answer.exitCode(), answer.err());
-        assertTrue(answer.err().contains("http.token is not set, and none can be made in "), answer.err());
+        assertTrue(answer.err().contains("http.token is not set, and a token cannot be created in "), answer.err());
     }
 }

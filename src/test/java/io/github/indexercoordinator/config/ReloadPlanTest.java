@@ -40,4 +40,10 @@ class ReloadPlanTest {
                         load().of("redis: { commandTimeout: 20s }"), load().of("indexers: { a: { ttl: 15s } }")))
                 .hasMessageContaining("redis.commandTimeout of 20s");
     }
+
+    @Test
+    void rejectsATruncatedFile() {
+        assertThatThrownBy(() -> ReloadPlan.of(load().of("indexers: { a: {} }"), load().of("")))
+                .hasMessageContaining("is empty");
+    }
 }

@@ -128,4 +128,16 @@ class TypedInputTest {
         assertThatThrownBy(() -> loader.load(jobs)).hasMessageContaining("KEY is not set");
         assertThatThrownBy(() -> loader.load(store, Purpose.TRIGGER)).hasMessageContaining("SHOP is not set");
     }
+
+    @Test
+    void pasteArtifactsAreNamed() {
+        assertThat(load().faultsOf("node:\u00A0a\nhttp:\n  port: 1"))
+                .singleElement()
+                .asString()
+                .contains(":1:", "U+00A0");
+        assertThat(load().faultsOf("```yaml\nnode: a\n```"))
+                .singleElement()
+                .asString()
+                .contains("Markdown");
+    }
 }

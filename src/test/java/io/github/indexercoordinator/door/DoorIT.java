@@ -62,7 +62,7 @@ final class DoorIT extends DoorSite {
         assertEquals(
                 List.of(),
                 log.lines()
-                        .filter(line -> line.contains("level=warn") && !line.contains("runs as root"))
+                        .filter(line -> line.contains("level=warn") && !line.contains("run as root"))
                         .toList());
 
         node("web1", LONG);
