@@ -238,7 +238,7 @@ JobStatus:
   allOf:
     - $ref: "#/components/schemas/JobInfo"
     - $ref: "#/components/schemas/LockState"
-  required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs]
+  required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs, lastRunKind]
   properties:
     state: { type: string, description: "running, waiting, paused, failing, idle or unknown." }
     stopping: { type: boolean }
@@ -247,6 +247,7 @@ JobStatus:
     renewedMsAgo: { type: [integer, "null"], format: int64 }
     alive: { type: [boolean, "null"] }
     usualMs: { type: [integer, "null"], format: int64 }
+    lastRunKind: { type: [string, "null"], description: "job, exec or hold." }
     command: { type: string, description: Requires the token. }
 
 Locks:

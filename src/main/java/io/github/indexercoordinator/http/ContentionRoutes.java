@@ -67,8 +67,7 @@ public final class ContentionRoutes implements HttpRoutes {
         if (since.isBefore(now.minus(Limits.CONTENTION_TIME)) || since.isAfter(now)) {
             throw new HttpException(
                     400,
-                    "since must lie within the last %d days, not at %s."
-                            .formatted(Limits.CONTENTION_TIME.toDays(), since));
+                    "since must be within the last %d days, not %s.".formatted(Limits.CONTENTION_TIME.toDays(), since));
         }
         return since;
     }

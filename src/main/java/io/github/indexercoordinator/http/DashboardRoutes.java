@@ -1,10 +1,12 @@
 package io.github.indexercoordinator.http;
 
+import io.github.indexercoordinator.config.JarText;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -90,8 +92,17 @@ public final class DashboardRoutes implements HttpRoutes {
 
         /** Reads it; empty when there is none under this path. Blocks on the file system. */
         static Optional<Asset> read(String path) throws IOException {
-            try (@Nullable InputStream in = Asset.class.getResourceAsStream(path)) {
+            try (@Nullable InputStream in = open(path)) {
                 return in == null ? Optional.empty() : Optional.of(of(path, in.readAllBytes()));
+            }
+        }
+
+        /** The chart library is in a jar of its own when the node is embedded. */
+        private static @Nullable InputStream open(String path) throws IOException {
+            try {
+                return path.startsWith("/dashboard/") ? JarText.open(path) : Asset.class.getResourceAsStream(path);
+            } catch (FileNotFoundException missing) {
+                return null;
             }
         }
 

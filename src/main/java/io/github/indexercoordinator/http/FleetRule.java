@@ -24,8 +24,8 @@ public record FleetRule(String fleet) implements HttpRoutes {
         if (meant != null && !meant.equals(fleet)) {
             throw new HttpException(
                     409,
-                    "this node belongs to another fleet: its configuration has another namespace or other lock stores"
-                            + " than the one of this command (-c)");
+                    "this node belongs to another fleet: its namespace or lock stores differ"
+                            + " from this command's configuration (-c)");
         }
         request.next();
     }

@@ -128,7 +128,7 @@ public final class HttpVerticle extends VerticleBase {
     private void checkHost(RoutingContext request) {
         @Nullable HostAndPort authority = request.request().authority();
         if (authority == null) {
-            throw new HttpException(400, "The Host header is missing or cannot be read.");
+            throw new HttpException(400, "The Host header is missing or invalid.");
         }
         if (!ours(authority.host())) {
             throw new HttpException(
@@ -166,7 +166,7 @@ public final class HttpVerticle extends VerticleBase {
                 && !origin.equalsIgnoreCase("http://" + host)
                 && !origin.equalsIgnoreCase("https://" + host)) {
             throw new HttpException(
-                    403, "Pages of \"%s\" may not use this node.".formatted(PrintableText.excerpt(origin)));
+                    403, "Requests from the origin \"%s\" are not allowed.".formatted(PrintableText.excerpt(origin)));
         }
         request.next();
     }
@@ -186,7 +186,7 @@ public final class HttpVerticle extends VerticleBase {
     private static void refuseOthers(Router router, String path, String allowed) {
         router.route(path).handler(request -> {
             request.response().putHeader("Allow", allowed);
-            throw new HttpException(405, "This path takes " + allowed + " only.");
+            throw new HttpException(405, "This path supports only " + allowed + ".");
         });
     }
 }

@@ -78,6 +78,6 @@ public record LockRoutes(KnownIndexers indexers, LockOperations locks, Revoker r
 
     private static HttpException changed(String indexer) {
         return new HttpException(
-                409, "The lock of " + indexer + " changed hands meanwhile; nothing was done. Look again.");
+                409, "The lock of " + indexer + " has a new holder and was not revoked. Check its state and retry.");
     }
 }

@@ -36,7 +36,7 @@ public final class MetricsRoutes implements HttpRoutes {
                 .onSuccess(text -> request.response()
                         .putHeader(HttpHeaders.CONTENT_TYPE, TEXT)
                         .end(text)
-                        .onFailure(gone -> LOG.debug("whoever asked for metrics is gone", gone)))
+                        .onFailure(gone -> LOG.debug("a metrics client disconnected", gone)))
                 .onFailure(request::fail);
     }
 }

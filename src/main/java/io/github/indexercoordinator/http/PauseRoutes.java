@@ -51,8 +51,7 @@ public record PauseRoutes(KnownIndexers indexers, LockOperations locks) implemen
             throw new HttpException(400, "\"for\" " + e.getMessage());
         } catch (DecodeException | ClassCastException e) {
             throw new HttpException(
-                    400,
-                    "The body must be nothing or a JSON object such as {\"for\": \"1h\", \"reason\": \"deploy\"}.");
+                    400, "The body must be empty or a JSON object such as {\"for\": \"1h\", \"reason\": \"deploy\"}.");
         } catch (IllegalArgumentException e) {
             throw new HttpException(400, e.getMessage());
         }

@@ -23,11 +23,11 @@ final class Problems {
     /** Of those without a payload, which the router itself makes. */
     private static final Map<Integer, String> DETAILS = Map.of(
             400, "The request could not be read.",
-            404, "Nothing is served under this path.",
+            404, "No such route; see /api/openapi.json.",
             408, "The request did not arrive in time.",
             413, "The body is too large.",
-            500, "The node's log says more.",
-            503, "Too many ask this at once; try again.");
+            500, "Internal error; see the node's log.",
+            503, "Too many concurrent requests; retry later.");
 
     /** After these the rest of the body may still be on its way: the connection cannot be used again. */
     private static final Set<Integer> LAST = Set.of(408, 413);

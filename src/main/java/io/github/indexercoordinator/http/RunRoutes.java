@@ -55,7 +55,7 @@ public record RunRoutes(Outputs outputs) implements HttpRoutes {
     private static HttpException unknown(String runId) {
         return new HttpException(
                 404,
-                "No output of run \"%s\" is kept: that of failed runs is for 7 days, that of others until their node restarts."
-                        .formatted(PrintableText.excerpt(runId)));
+                "No output is stored for run \"" + PrintableText.excerpt(runId)
+                        + "\". Output is kept for 7 days if the run failed, otherwise until its node restarts.");
     }
 }

@@ -67,7 +67,8 @@ public final class TokenFile {
             create(random);
         }
         if (!ThisUser.owns(file)) {
-            throw new IOException(file + " belongs to another user; delete it, a new one is made at the next start");
+            throw new IOException(
+                    file + " belongs to another user; delete it, and the node creates a new one at startup");
         }
         return read();
     }
@@ -84,11 +85,11 @@ public final class TokenFile {
         permissions.removeAll(OWNER_ONLY);
         if (!permissions.isEmpty()) {
             throw new IOException(
-                    file + " may be used by others than its owner; delete it, a new one is made at the next start");
+                    file + " is accessible to other users; delete it, and the node creates a new one at startup");
         }
         Secret token = new Secret(StrangersFile.read(file).strip());
         if (!token.present()) {
-            throw new IOException(file + " is empty; delete it, a new one is made at the next start");
+            throw new IOException(file + " is empty; delete it, and the node creates a new one at startup");
         }
         return token;
     }
@@ -97,8 +98,9 @@ public final class TokenFile {
         Path directory = file.toAbsolutePath().resolveSibling("");
         Files.createDirectories(directory, attribute("rwx------"));
         if (!ThisUser.owns(directory)) {
-            throw new IOException(directory
-                    + " belongs to another user; set http.token, or $XDG_STATE_HOME to a folder of this user");
+            throw new IOException(
+                    directory
+                            + " belongs to another user; set http.token, or $XDG_STATE_HOME to a directory that this user owns");
         }
         Path draft = NewFile.write(file, token(random) + "\n");
         try {

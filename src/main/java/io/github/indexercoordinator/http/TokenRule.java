@@ -43,7 +43,7 @@ final class TokenRule implements HttpRoutes {
 
     TokenRule(String listensOn, Secret token) {
         if (!token.present()) {
-            throw new IllegalArgumentException("an empty token would let everybody in");
+            throw new IllegalArgumentException("the HTTP token must not be empty");
         }
         this.listensOn = listensOn;
         this.token = token.value();
@@ -75,7 +75,8 @@ final class TokenRule implements HttpRoutes {
         if (!known) {
             challenge(request);
             throw new HttpException(
-                    401, "This needs the header \"Authorization: Bearer …\" with the token set as http.token.");
+                    401,
+                    "This request requires the header \"Authorization: Bearer …\" with the token set as http.token.");
         }
         request.next();
     }

@@ -55,13 +55,13 @@ public record TriggerRoutes(
         } catch (DecodeException e) {
             throw new HttpException(
                     400,
-                    "The body must be a JSON object or nothing, not "
+                    "The body must be empty or a JSON object, not "
                             + PrintableText.excerpt(request.body().asString()));
         }
     }
 
     private static HttpException stopping() {
-        return new HttpException(503, "The node is stopping and takes no triggers; ask another.");
+        return new HttpException(503, "The node is stopping and does not accept triggers; use another node.");
     }
 
     /** The body with what the URL says put in. */
@@ -93,7 +93,9 @@ public record TriggerRoutes(
 
     private static void decided(RoutingContext request, Trigger trigger, JsonObject decision) {
         if (SkipReason.UNAVAILABLE.label().equals(decision.getString("reason"))) {
-            request.fail(new HttpException(503, "No lock store responds, so nothing was run; ask again later."));
+            request.fail(new HttpException(
+                    503,
+                    "The job was not started: its lock stores are unavailable. See /api/status, and retry later."));
         } else if (SkipReason.DRAINING.label().equals(decision.getString("reason"))) {
             request.fail(stopping());
         } else if (SkipReason.NOT_ELIGIBLE.label().equals(decision.getString("reason"))) {

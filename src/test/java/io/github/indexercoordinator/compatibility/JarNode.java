@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A node that keeps its name, port and configuration while it is restarted from the jars of different releases. */
@@ -96,6 +97,19 @@ final class JarNode implements AutoCloseable {
         String body = http("POST", "/api/triggers/" + job + "?decision=true&id=" + id, "")
                 .body();
         return new JsonObject(body).getJsonObject("decision", new JsonObject());
+    }
+
+    List<JsonObject> streamedEvents(String lastId, int count) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/events"))
+                .header("Last-Event-ID", lastId)
+                .build();
+        try (Stream<String> lines =
+                CLIENT.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+            return lines.filter(line -> line.startsWith("data: "))
+                    .limit(count)
+                    .map(line -> new JsonObject(line.substring("data: ".length())))
+                    .toList();
+        }
     }
 
     void awaitDone(String job, String id) throws Exception {

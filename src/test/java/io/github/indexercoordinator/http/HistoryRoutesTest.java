@@ -123,7 +123,7 @@ class HistoryRoutesTest {
         RawHttp.Answer answer = output("Authorization: Bearer " + TestNode.TOKEN);
 
         assertEquals(404, answer.status());
-        assertTrue(answer.body().contains("that of failed runs is for 7 days"), answer.body());
+        assertTrue(answer.body().contains("for 7 days if the run failed"), answer.body());
     }
 
     @Test

@@ -1,0 +1,184 @@
+package io.github.indexercoordinator.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.SampleEvents;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.pointer.JsonPointer;
+import io.vertx.json.schema.Draft;
+import io.vertx.json.schema.JsonSchema;
+import io.vertx.json.schema.JsonSchemaOptions;
+import io.vertx.json.schema.OutputFormat;
+import io.vertx.json.schema.OutputUnit;
+import io.vertx.json.schema.Validator;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The document at {@code /api/openapi.json} describes every route, event and field of a real node. */
+final class OpenApiIT {
+    private static final Pattern ROUTE =
+            Pattern.compile("router\\.(get|put|post|delete)\\(\"(?!/dashboard/)([^\"]+)\"");
+    private static final JsonObject EVENT = JsonObject.of("$ref", "#/components/schemas/Event");
+    private static final List<String> READS = List.of(
+            "/api/status",
+            "/api/indexers",
+            "/api/indexers/queued?triggerId=first",
+            "/api/indexers/paused",
+            "/api/indexers/unknown",
+            "/api/history?skips=true",
+            "/api/history?limit=1",
+            "/api/history?limit=0",
+            "/api/locks",
+            "/api/overview",
+            "/api/contention",
+            "/api/runs/unknown/output",
+            "/api/openapi.json",
+            "/health/live",
+            "/health/ready",
+            "/metrics",
+            "/",
+            "/dashboard/icon.svg");
+
+    private final Set<String> checkedRoutes = new HashSet<>();
+    private JsonObject document = new JsonObject();
+
+    @Test
+    void realResponsesMatchTheDocument(@TempDir Path folder) throws Exception {
+        try (TestStores stores = new TestStores();
+                JarNode node = new JarNode("web1", folder, stores.yaml(Setup.REDIS) + Scenario.JOBS)) {
+            node.start(Release.CURRENT_JAR);
+            document = node.get("/api/openapi.json");
+            new Scenario(node, folder).play();
+            String run =
+                    node.get("/api/indexers/failed").getJsonObject("lastRun").getString("runId");
+            check(node, "GET", "/api/runs/" + run + "/output");
+            check(node, "GET", "/api/runs/" + run + "/output?after=0");
+            checkRoutes(node);
+            checkEvents(node);
+
+            Files.createFile(folder.resolve("finish"));
+            node.awaitDone("queued", "second");
+            node.awaitDone("interrupted", "first");
+            stores.redisServer().close();
+            checkRoutes(node);
+        }
+        assertThat(checkedRoutes).containsAll(routesInSource());
+    }
+
+    private void checkRoutes(JarNode node) throws Exception {
+        check(node, "POST", "/api/triggers/paused?decision=true");
+        check(node, "PUT", "/api/pauses/paused");
+        check(node, "DELETE", "/api/pauses/failed");
+        check(node, "DELETE", "/api/locks/failed");
+        for (String path : READS) {
+            check(node, "GET", path);
+        }
+    }
+
+    private void checkEvents(JarNode node) throws Exception {
+        List<JsonObject> streamed = node.streamedEvents("1-0", 10);
+        assertThat(streamed).extracting(event -> event.getString("event")).contains("gap", "lock-won", "released");
+        streamed.forEach(event -> validate(EVENT, event));
+        checkedRoutes.add("get /api/events");
+
+        EventJson json = new EventJson("web1");
+        Stream.of(
+                        SampleEvents.lost(),
+                        SampleEvents.revoked(),
+                        SampleEvents.rejected(),
+                        SampleEvents.heartbeat(),
+                        SampleEvents.storeDown(),
+                        SampleEvents.storeUp())
+                .forEach(event -> validate(EVENT, json.write(event)));
+        for (Class<?> type : CoordinatorEvent.class.getDeclaredClasses()) {
+            if (type.isRecord() && CoordinatorEvent.class.isAssignableFrom(type)) {
+                assertThat(at("#/components/schemas").fieldNames()).contains(type.getSimpleName() + "Event");
+            }
+        }
+    }
+
+    private void check(JarNode node, String method, String uri) throws Exception {
+        HttpResponse<String> response = node.http(method, uri, "");
+        String verb = method.toLowerCase(Locale.ROOT);
+        String template = at("#/paths").fieldNames().stream()
+                .filter(path -> response.uri().getPath().matches(path.replaceAll("\\{\\w+}", "[^/]+")))
+                .findFirst()
+                .orElseThrow();
+        JsonObject described = at("#/paths")
+                .getJsonObject(template)
+                .getJsonObject(verb)
+                .getJsonObject("responses")
+                .getJsonObject(Integer.toString(response.statusCode()));
+        assertThat(described).as("the description of %s", response).isNotNull();
+        JsonObject content =
+                (described.containsKey("$ref") ? at(described.getString("$ref")) : described).getJsonObject("content");
+        String type =
+                response.headers().firstValue("Content-Type").orElseThrow().replaceAll(";.*", "");
+        assertThat(content.fieldNames()).contains(type);
+
+        JsonObject schema = content.getJsonObject(type).getJsonObject("schema");
+        if (schema.containsKey("$ref")) {
+            validate(schema, new JsonObject(response.body()));
+        }
+        checkedRoutes.add(verb + " " + template);
+    }
+
+    private void validate(JsonObject reference, JsonObject body) {
+        JsonObject schemas = at("#/components/schemas").copy();
+        for (String name : schemas.fieldNames()) {
+            JsonObject properties = schemas.getJsonObject(name).getJsonObject("properties", JsonObject.of());
+            properties.fieldNames().forEach(field -> forbidUndocumentedFields(properties.getJsonObject(field)));
+        }
+        JsonObject root = reference.copy().put("$defs", schemas);
+        forbidUndocumentedFields(root);
+        JsonSchema schema = JsonSchema.of(new JsonObject(root.encode().replace("#/components/schemas/", "#/$defs/")));
+        JsonSchemaOptions options = new JsonSchemaOptions()
+                .setDraft(Draft.DRAFT202012)
+                .setBaseUri("app://")
+                .setOutputFormat(OutputFormat.Basic);
+
+        OutputUnit result = Validator.create(schema, options).validate(body);
+        assertThat(result.getValid())
+                .as(() -> reference + " "
+                        + result.getErrors().stream()
+                                .map(OutputUnit::getError)
+                                .distinct()
+                                .toList() + " in " + body)
+                .isTrue();
+    }
+
+    /** The published schemas allow further fields, for later versions. This version must not have any. */
+    private static void forbidUndocumentedFields(JsonObject schema) {
+        schema.getJsonObject("items", schema).put("unevaluatedProperties", false);
+    }
+
+    private JsonObject at(String reference) {
+        return (JsonObject) JsonPointer.from(reference.substring(1)).queryJson(document);
+    }
+
+    private static Set<String> routesInSource() throws Exception {
+        Set<String> routes = new HashSet<>();
+        try (Stream<Path> files = Files.list(Path.of("src/main/java/io/github/indexercoordinator/http"))) {
+            for (Path file : files.toList()) {
+                ROUTE.matcher(Files.readString(file))
+                        .results()
+                        .forEach(route ->
+                                routes.add(route.group(1) + " " + route.group(2).replaceAll(":(\\w+)", "{$1}")));
+            }
+        }
+        assertThat(routes).isNotEmpty();
+        return routes;
+    }
+}
