@@ -4,7 +4,7 @@
 -- ARGV: how many locks; for a write then: the ledger as seen, the ledger to be, token, owner to be ('': nobody), ttl in ms, for how many seconds the
 --   ledger is kept; with an event then its name, whether it mends ('1'), channel, text, most entries of the history, ms to keep them
 -- Answers {applied, clock in µs, ledger, owner, ms left (-1: no end), owner, ms left, ...}; a write that has taken or freed all of them: {1, clock}.
--- If the :paused key has changed, only answers {-1, clock, ledger, value, expiry, previous expiry, SHA-1 of ledger}.
+-- If the :paused key has changed, only answers {-1, clock, ledger, value, expiry, previous expiry}.
 -- include tell.lua
 -- include read-ledger.lua
 -- include pause-key.lua
@@ -12,7 +12,7 @@ local call, pcall, book, locks = redis.call, redis.pcall, KEYS[1], tonumber(ARGV
 local time = call('TIME')
 local now = time[1] .. ('00000' .. time[2]):sub(-6)
 
-local here, strange = read_ledger(book)
+local here, strange = read_ledger(book, ARGV[2])
 
 local held, ours = {}, true
 for i = 1, locks do
@@ -25,7 +25,7 @@ end
 -- A pause does not affect the current holder, so heartbeats and releases skip this check.
 if held[1] ~= ARGV[4] then
   local value, expiry, previous = pause_key_change(book, KEYS[2], here, math.floor(now / 1000))
-  if value then return {-1, now, here, value, expiry, previous, redis.sha1hex(here)} end
+  if value then return {-1, now, here, value, expiry, previous} end
 end
 
 local applied = 0

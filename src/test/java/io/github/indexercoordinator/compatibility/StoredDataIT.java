@@ -147,6 +147,21 @@ final class StoredDataIT {
     }
 
     @Test
+    void aLedgerCutOffInsideACharacterIsReportedAndReplaced() throws Exception {
+        LockOperations jobs = connect(Setup.BOTH);
+        stores.redis()
+                .tell("EVAL", "redis.call('HSET', KEYS[1], 'ledger', '{\"\\195')", 1, "{indexer_lock:price}:ledger");
+        stores.mysql().tell("INSERT INTO indexer_lock (name, ledger) VALUES ('indexer_lock:price', UNHEX('7B22C3'))");
+        assertThat(answer(jobs.status("price")).faults()).containsOnlyKeys("redis", "mysql");
+
+        answer(jobs.pause("price", new Pause.Order(Pause.USUAL, "ops", "Größe € 🚀")));
+
+        assertThat(answer(jobs.status("price")).faults()).isEmpty();
+        assertThat(answer(connect(Setup.REDIS).status("price")).ledger().pause().reason())
+                .isEqualTo("Größe € 🚀");
+    }
+
+    @Test
     void theMigratingStoreForwardsEveryMethod() {
         assertThat(MigratingStore.class.getMethods())
                 .extracting(Method::getDeclaringClass)

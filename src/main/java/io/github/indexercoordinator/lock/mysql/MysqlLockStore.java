@@ -11,6 +11,7 @@ import io.github.indexercoordinator.link.MysqlSession;
 import io.github.indexercoordinator.lock.LockStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -29,6 +30,8 @@ public final class MysqlLockStore implements LockStore {
 
     /** Lock wait timeout, deadlock, record changed since last read: somebody else was faster, which is no silence. */
     private static final Set<String> CONTENTION = Set.of("1205", "1213", "1020");
+
+    private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
     private final MysqlLink writes;
     private final MysqlLink looks;
@@ -109,7 +112,8 @@ public final class MysqlLockStore implements LockStore {
 
     private Future<View> apply(MysqlSession session, Write write) {
         Future<Void> unlocked = write.holds() ? Future.succeededFuture() : getLocks.release(session, write);
-        return unlocked.compose(ready -> session.run(statements.write(write, rowNames(write.names()))))
+        return unlocked.compose(ready -> repairEncoding(session, write))
+                .compose(ready -> session.run(statements.write(write, rowNames(write.names()))))
                 .compose(result -> {
                     boolean applied = result.rowCount() > 0;
                     if (applied && write.holds()) {
@@ -124,6 +128,18 @@ public final class MysqlLockStore implements LockStore {
                                     : session.run(statements.insert(rowNames(write.names())))
                                             .compose(inserted -> apply(session, write)));
                 });
+    }
+
+    /** A ledger with invalid UTF-8 never equals its decoded text, so no write could replace it without this step. */
+    private Future<?> repairEncoding(MysqlSession session, Write write) {
+        if (write.seen().indexOf(REPLACEMENT_CHARACTER) < 0) {
+            return Future.succeededFuture();
+        }
+        String row = names.row(write.names().get(0));
+        return session.run(statements.look(List.of(row)))
+                .compose(rows -> rows.iterator().next().getValue("ledger") instanceof Buffer stored
+                        ? session.run(statements.reencode(row, stored))
+                        : Future.succeededFuture());
     }
 
     /** The result of a successful hold is known without reading it back, so a renewal is one round trip. */

@@ -3,9 +3,11 @@ package io.github.indexercoordinator.lock.mysql;
 import io.github.indexercoordinator.config.JarText;
 import io.github.indexercoordinator.link.MysqlSession.Statement;
 import io.github.indexercoordinator.lock.LockStore.Write;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.sqlclient.Tuple;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -54,6 +56,13 @@ final class Statements {
 
     Statement look(List<String> rows) {
         return new Statement(forSo(look, rows), Tuple.wrap(rows.toArray()));
+    }
+
+    /** Replaces a ledger by its decoded text, if it is unchanged. */
+    Statement reencode(String row, Buffer stored) {
+        return new Statement(
+                "UPDATE " + table + " SET ledger = ? WHERE name = ? AND ledger = UNHEX(?)",
+                Tuple.of(stored.toString(), row, HexFormat.of().formatHex(stored.getBytes())));
     }
 
     Statement identity() {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiry milliseconds since 1970; 0 if the key is gone
  * @param previousExpiry that of the key when it was last copied
  */
-record PauseKey(long clock, String ledger, String value, long expiry, long previousExpiry, String ledgerDigest) {
+record PauseKey(long clock, String ledger, String value, long expiry, long previousExpiry) {
     static final RedisScript COPY = RedisScript.ofResource("/lua/copy-pause-key.lua");
 
     private static final int CHANGED = -1;
@@ -41,13 +41,12 @@ record PauseKey(long clock, String ledger, String value, long expiry, long previ
                 reply.get(2).toString(),
                 reply.get(3).toString(),
                 reply.get(4).toLong(),
-                reply.get(5).toLong(),
-                reply.get(6).toString()));
+                reply.get(5).toLong()));
     }
 
     List<String> copyArguments(Duration keep) {
         return List.of(
-                ledgerDigest,
+                ledger,
                 StoredLedger.update(ledger, this::applyTo),
                 Long.toString(expiry),
                 Long.toString(keep.toSeconds()));
