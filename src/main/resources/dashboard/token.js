@@ -17,16 +17,22 @@ export const token = {
     // Relative to the page, which a proxy may serve under a prefix. The proof covers the path that the node sees.
     const url = new URL(`.${path}`, location.origin + location.pathname);
     const method = options.method ?? "GET";
-    const answer = await fetch(url, options);
+    const answer = await send(url, options, "none");
     const challenge = /Proof [\w-]+/.exec(answer.headers.get("WWW-Authenticate"))?.[0];
     // A change that was not refused has been made and must not be repeated.
     if (!known || !challenge || (method !== "GET" && answer.status !== 401)) return answer;
     await answer.body?.cancel(); // it may be a stream of events
-    // The standard Authorization header stays free for a proxy's login.
-    const headers = { ...options.headers, "Coordinator-Authorization": await proof(challenge, `${method} ${path}`) };
-    return fetch(url, { ...options, headers });
+    return send(url, options, await proof(challenge, `${method} ${path}`));
   },
 };
+
+/** Leaves the standard Authorization header and status 401 to a proxy's login. Behind one, the node refuses with 403. */
+async function send(url, options, authorization) {
+  const headers = { ...options.headers, "Coordinator-Authorization": authorization };
+  const answer = await fetch(url, { ...options, headers });
+  const needsToken = answer.status === 403 && answer.headers.has("WWW-Authenticate");
+  return needsToken ? new Response(answer.body, { status: 401, headers: answer.headers }) : answer;
+}
 
 async function proof(challenge, request) {
   // Browsers have no cryptography for pages that came over a network in plain text; there everybody can listen anyway.

@@ -30,11 +30,20 @@ final class FailingRule implements HealthRule {
                 findings.unknown(job.name());
                 continue;
             }
+            if (job.runs().failures().stream().anyMatch(failure -> awaitsStartCheck(failure, fleet.at()))) {
+                findings.unknown(job.name());
+            }
             job.runs().failures().stream()
                     .filter(failure -> persists(failure, job, fleet))
                     .findFirst()
                     .ifPresent(failure -> findings.report(failsOnOneNode(job, failure, fleet)));
         }
+    }
+
+    /** Whether the node can start the command at all is known only from its next heartbeat. */
+    private static boolean awaitsStartCheck(RunStats.NodeFailure failure, Instant now) {
+        return !failure.detail().isEmpty()
+                && failure.at().plus(Membership.HEARTBEAT.multipliedBy(2)).isAfter(now);
     }
 
     private static boolean dependsOnUnknownNode(JobStatus job, FleetSnapshot fleet) {

@@ -93,7 +93,7 @@ public final class HttpVerticle extends VerticleBase {
         router.route().handler(HttpVerticle::addSecurityHeaders);
         router.route().handler(this::checkHost);
         router.route().handler(this::checkOrigin);
-        new TokenRule(settings.host(), token).mount(router);
+        new TokenRule(settings, token).mount(router);
         Problems.mount(router);
         routes.forEach(part -> part.mount(router));
         refuseOtherMethods(router);

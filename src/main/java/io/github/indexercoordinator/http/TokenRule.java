@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Secret;
 import io.netty.util.NetUtil;
 import io.vertx.core.http.HttpHeaders;
@@ -38,14 +39,16 @@ final class TokenRule implements HttpRoutes {
     private static final Set<HttpMethod> INTERVENING = Set.of(HttpMethod.PUT, HttpMethod.DELETE);
 
     private final String listensOn;
+    private final boolean behindProxy;
     private final String token;
     private final TokenProof proof;
 
-    TokenRule(String listensOn, Secret token) {
+    TokenRule(Configuration.HttpSettings settings, Secret token) {
         if (!token.present()) {
             throw new IllegalArgumentException("the HTTP token must not be empty");
         }
-        this.listensOn = listensOn;
+        this.listensOn = settings.host();
+        this.behindProxy = !settings.publicUrl().isEmpty();
         this.token = token.value();
         this.proof = new TokenProof(token, InstantSource.system());
     }
@@ -74,8 +77,10 @@ final class TokenRule implements HttpRoutes {
         request.put(KNOWN, known);
         if (!known) {
             challenge(request);
+            // A browser discards the proxy's login when it receives a 401.
+            boolean keepLogin = behindProxy && request.request().getHeader(PROXY_SAFE_HEADER) != null;
             throw new HttpException(
-                    401,
+                    keepLogin ? 403 : 401,
                     "This request requires the header \"Authorization: Bearer …\" with the token set as http.token.");
         }
         request.next();
