@@ -25,7 +25,7 @@ export class Details {
     const button = (name, text, style) => el("button", { type: "button", class: style, onclick: () => act(name, id), text });
     this.pause = button("pause", "Pause…", "quiet");
     this.release = button("release", "", "quiet");
-    this.parts = [this.why, this.remedy, output.node,
+    this.parts = [el("div", {}, this.why, this.remedy), output.node,
       el("div", { class: "dialog-actions" }, button("trigger", "Trigger…", "quiet"), this.pause, this.release),
       this.facts, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
       this.advice, this.#drawCharts()];

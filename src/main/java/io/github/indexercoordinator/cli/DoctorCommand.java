@@ -23,9 +23,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Checks the whole set-up, and says what to do about each problem.",
-            "It looks at the configuration, Redis, MySQL, clocks, nodes, this host and the commands. It changes nothing, except that it creates the table in MySQL if it is missing.",
-            "Exit code 0: a node can work. 69: a store does not respond. 78: something else must be changed."
+            "Checks the installation and suggests a fix for each problem.",
+            "It checks the configuration, Redis, MySQL, clocks, nodes, this host and the commands. It changes nothing, except that it creates the table in MySQL if it is missing.",
+            "Exit code 0: a node can work. 69: a lock store is down. 78: the setup must be changed. Problems of jobs are warnings."
         })
 final class DoctorCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
@@ -55,10 +55,11 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         findings.add(Finding.ok(
                 "configuration",
                 configuration.file() + " is valid: node " + configuration.node() + ", "
-                        + configuration.indexers().size() + " indexers, hash " + configuration.hash()));
+                        + configuration.indexers().size()
+                        + (configuration.indexers().size() == 1 ? " job" : " jobs") + ", hash "
+                        + configuration.hash()));
         if (configuration.indexers().isEmpty()) {
-            findings.add(Finding.warning(
-                    "configuration", "no indexer is configured, so nothing can be run", "name some under indexers"));
+            findings.add(Finding.warning("configuration", "no jobs are configured", "add them under indexers"));
         }
         configuration.warnings().forEach(warning -> findings.add(Finding.warning("configuration", warning, "")));
         return findings;
@@ -68,8 +69,8 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         if (!Servers.shared(configuration)) {
             return List.of(Finding.warning(
                     "stores",
-                    "the locks are in the node's own memory and exclude nobody on another server",
-                    "configure redis or mysql as soon as there are two"));
+                    "locks are kept in the node's memory, so they do not exclude other servers",
+                    "configure redis or mysql before adding a second node"));
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             return session.whatever(servers -> new DoctorReading(configuration, servers).read());
@@ -85,7 +86,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                         "exec cannot write to " + GuardTools.temporaryDirectory(),
                         "set TMPDIR to a writable directory");
             }
-            return Finding.ok("host", "commands can be started and ended here");
+            return Finding.ok("host", "commands can be started and stopped on this host");
         } catch (CommandStartException missing) {
             return Finding.problem("host", String.valueOf(missing.getMessage()), "install it");
         }

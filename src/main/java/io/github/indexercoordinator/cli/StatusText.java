@@ -253,6 +253,9 @@ public record StatusText(Configuration configuration, boolean coloured) {
                         Cell.plain(node.name()), Cell.plain(node.version()), configuration(node.configuration())));
         List<String> lines = new ArrayList<>(List.of(""));
         lines.addAll(table.lines());
+        if (!fleet.nodes().get().complete()) {
+            lines.add("Version 0.1 nodes cannot be listed while Redis is down.");
+        }
         fleet.nodes()
                 .get()
                 .uncertain()

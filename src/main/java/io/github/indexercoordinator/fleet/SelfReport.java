@@ -106,7 +106,7 @@ final class SelfReport {
         List<Problem> problems = new ArrayList<>();
         stores.stores().stream()
                 .filter(store -> !store.isUp())
-                .forEach(store -> problems.add(StoreDownRule.seenFrom(name, store)));
+                .forEach(store -> problems.add(StoreDownRule.seenFrom(name, store, now)));
         namesake.filter(other -> other.seenAt().plus(Membership.GONE_AFTER).isAfter(now))
                 .ifPresent(other -> problems.add(DuplicateNodeRule.problem(name, List.of(node.host(), other.host()))));
         Map<String, Optional<List<Problem>>> local = node.problems().poll();

@@ -1,8 +1,14 @@
 package io.github.indexercoordinator.fleet;
 
+import java.time.Duration;
+import java.time.Instant;
+
 /** A lock store is unreachable or refuses writes. Critical if that keeps jobs from starting. */
 final class StoreDownRule implements HealthRule {
     static final String KIND = "store-down";
+
+    /** One slow reply or a reconnect is not worth a notification, so a second probe must fail too. */
+    private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
     @Override
     public String kind() {
@@ -13,17 +19,24 @@ final class StoreDownRule implements HealthRule {
     public void check(FleetSnapshot fleet, Findings findings) {
         for (StoreStatus store : fleet.stores()) {
             if (!store.isUp()) {
-                findings.report(
-                        fleet.canLock()
-                                ? problem(store, Problem.Severity.WARNING, " is down, and jobs run without it")
-                                : problem(store, Problem.Severity.CRITICAL, " is down, so no job can start"));
+                Problem problem = fleet.canLock()
+                        ? problem(store, Problem.Severity.WARNING, " is down, and jobs run without it")
+                        : problem(store, Problem.Severity.CRITICAL, " is down, so no job can start");
+                findings.report(problem.withQuiet(isUnconfirmed(store, fleet.at())));
             }
         }
     }
 
     /** The problem as a node publishes it through the remaining stores, for readers that can reach this one. */
-    static Problem seenFrom(String node, StoreStatus store) {
-        return problem(store, Problem.Severity.WARNING, " is unreachable from " + node);
+    static Problem seenFrom(String node, StoreStatus store, Instant now) {
+        return problem(store, Problem.Severity.WARNING, " is unreachable from " + node)
+                .withQuiet(isUnconfirmed(store, now));
+    }
+
+    private static boolean isUnconfirmed(StoreStatus store, Instant now) {
+        return store.since()
+                .filter(since -> now.isBefore(since.plus(CONFIRMATION)))
+                .isPresent();
     }
 
     private static Problem problem(StoreStatus store, Problem.Severity severity, String effect) {

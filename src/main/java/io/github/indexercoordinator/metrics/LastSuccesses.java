@@ -45,7 +45,7 @@ public final class LastSuccesses {
         }
         if (last.putIfAbsent(indexer, at) == null) {
             Gauge.builder("indexer.last.success.timestamp", last, all -> seconds(all, indexer))
-                    .description("When a run has succeeded last on any node")
+                    .description("Time of the last successful run on any node")
                     .baseUnit("seconds")
                     .tag("indexer", indexer)
                     .register(registry);

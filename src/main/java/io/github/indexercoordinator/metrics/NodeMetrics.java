@@ -92,7 +92,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
      */
     public void showBacklog(String indexer, Supplier<Number> changes) {
         Gauge.builder("indexer.backlog", changes)
-                .description("Changes that Magento's view is behind")
+                .description("Pending changes of the Magento view")
                 .tag(INDEXER, indexer)
                 .register(registry);
     }
@@ -104,13 +104,13 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
      */
     public void showStore(String store, BooleanSupplier responds) {
         Gauge.builder("indexer.store.up", () -> responds.getAsBoolean() ? 1 : 0)
-                .description("Whether the lock store answers this node")
+                .description("Whether this node can reach the lock store")
                 .tag("store", store)
                 .register(registry);
         heartbeats.put(
                 store,
                 Timer.builder("indexer.lock.heartbeat")
-                        .description("How long renewing a lease took")
+                        .description("Lease renewal time")
                         .tag("store", store)
                         .publishPercentileHistogram()
                         .minimumExpectedValue(Duration.ofMillis(1))
@@ -130,7 +130,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
         return decision -> {
             if (EventReader.read(decision, LockWon.class).isPresent()) {
                 begun.stop(Timer.builder("indexer.trigger.to.won")
-                        .description("From a trigger to the lock it won")
+                        .description("Time from a trigger to acquiring the lock")
                         .tag(INDEXER, trigger.indexer())
                         .register(registry));
             }
@@ -141,12 +141,12 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     public void publish(CoordinatorEvent event, boolean announced) {
         event.indexer().map(runs::get).ifPresent(run -> run.hear(event));
         if (event instanceof LockWon won) {
-            count("indexer.lock.won", "Runs begun", won.indexerId(), "reason", won.reason());
+            count("indexer.lock.won", "Runs started", won.indexerId(), "reason", won.reason());
         } else if (event instanceof Skipped skipped) {
             String reason = skipped.reason().label();
-            count("indexer.lock.skipped", "Triggers that led to no run here", skipped.indexerId(), "reason", reason);
+            count("indexer.lock.skipped", "Triggers skipped on this node", skipped.indexerId(), "reason", reason);
         } else if (event instanceof LockLost lost) {
-            count("indexer.lock.lost", "Leases lost in mid-run", lost.indexerId(), "cause", lost.cause());
+            count("indexer.lock.lost", "Leases lost during a run", lost.indexerId(), "cause", lost.cause());
         } else if (event instanceof Released released) {
             released(released);
             dropIfRemoved(released.indexerId());
@@ -155,7 +155,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
 
     private void released(Released released) {
         Timer.builder("indexer.run")
-                .description("How long commands worked")
+                .description("Run duration")
                 .tag(INDEXER, released.indexerId())
                 .tag("outcome", released.outcome())
                 .register(registry)
@@ -163,7 +163,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
         released.detail()
                 .ifPresent(detail -> count(
                         "indexer.run.failed",
-                        "Runs that failed, where it is known why",
+                        "Failed runs with a known cause",
                         released.indexerId(),
                         "detail",
                         detail));
@@ -199,7 +199,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
                     .description("Leases that were not renewed within one and a half heartbeats")
                     .tag(INDEXER, indexer)
                     .register(registry);
-            show("indexer.lock.held", "For how long the present run has held its lock; 0 without one", this::heldFor);
+            show("indexer.lock.held", "Time that the current run has held its lock, or 0", this::heldFor);
         }
 
         private void show(String name, String description, Supplier<Number> seconds) {
@@ -213,7 +213,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
         synchronized void hear(CoordinatorEvent event) {
             if (event instanceof LockWon won) {
                 if (startedAt == 0) {
-                    show("indexer.run.started.timestamp", "When the last run on this node began", this::startedAt);
+                    show("indexer.run.started.timestamp", "Start time of the last run on this node", this::startedAt);
                 }
                 present = true;
                 since = nanos.getAsLong();

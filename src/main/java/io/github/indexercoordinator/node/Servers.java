@@ -6,8 +6,6 @@ import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.MysqlSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.contention.ContentionReading;
-import io.github.indexercoordinator.doctor.NodeSeen;
-import io.github.indexercoordinator.doctor.NodesSeen;
 import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.redis.EventNames;
 import io.github.indexercoordinator.event.redis.LiveOutputs;
@@ -54,7 +52,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
-import io.vertx.redis.client.Response;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +62,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The servers that a configuration names, and the connections to them: opened here for nodes and for commands alike. May be used from any
@@ -331,25 +327,6 @@ public final class Servers {
                 : Future.succeededFuture(Optional.empty());
     }
 
-    /** Which database in MySQL is served, as its store tells it; empty where none is configured, or it does not respond. */
-    public Future<String> database() {
-        return mysql.map(store -> store.identity().otherwise("")).orElseGet(() -> Future.succeededFuture(""));
-    }
-
-    /** The fleet's nodes; fails where there is no Redis that responds, or its user may not list them. */
-    public Future<NodesSeen> nodes() {
-        Optional<RedisLink> redis = redis();
-        if (redis.isEmpty()) {
-            return Future.failedFuture("there is no Redis");
-        }
-        Future<List<NodeSeen>> connected = redis.get()
-                .send(Request.cmd(Command.CLIENT).arg("LIST"))
-                .map(list -> NodeSeen.read(String.valueOf(list), configuration.names()));
-        return connected.compose(here -> redis.get()
-                .send(Request.cmd(Command.HGETALL).arg(eventNames(configuration).nodes()))
-                .map(told -> NodesSeen.of(here, times(told))));
-    }
-
     /** What time it is for a server. */
     public static Future<Instant> time(RedisLink redis) {
         return redis.send(Request.cmd(Command.TIME))
@@ -357,16 +334,6 @@ public final class Servers {
                         ? Instant.now()
                         : Instant.ofEpochSecond(
                                 time.get(0).toLong(), time.get(1).toLong() * 1000));
-    }
-
-    static Map<String, Instant> times(@Nullable Response told) {
-        Map<String, Instant> times = new HashMap<>();
-        if (told != null) {
-            told.getKeys()
-                    .forEach(node ->
-                            times.put(node, Instant.ofEpochMilli(told.get(node).toLong())));
-        }
-        return times;
     }
 
     /** What commands may leave in MySQL, and the means to end it; empty where none is configured. */

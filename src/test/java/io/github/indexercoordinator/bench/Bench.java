@@ -13,6 +13,7 @@ public final class Bench {
             "fallback",
             "many",
             "metrics",
+            "status",
             "flood",
             "door",
             "cli",
@@ -55,6 +56,7 @@ public final class Bench {
             case "handover" -> new HandoverPart();
             case "fallback" -> new FallbackPart();
             case "metrics" -> new MetricsPart();
+            case "status" -> new StatusPart();
             case "flood" -> new FloodPart();
             case "door" -> new DoorPart();
             case "cli" -> new CliPart();

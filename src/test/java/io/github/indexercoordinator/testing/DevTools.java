@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocket;
+import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
@@ -18,12 +19,17 @@ final class DevTools {
     // A screenshot comes in one message.
     private static final int LARGEST = 64 * 1024 * 1024;
 
+    /** Vert.x closes a client, and its connections, once it has been garbage collected. */
+    @SuppressWarnings("UnusedVariable")
+    private final WebSocketClient client;
+
     private final WebSocket socket;
     private final AtomicLong ids = new AtomicLong();
     private final Map<Long, Promise<JsonObject>> asked = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<Consumer<JsonObject>> listeners = new CopyOnWriteArrayList<>();
 
-    private DevTools(WebSocket socket) {
+    private DevTools(WebSocketClient client, WebSocket socket) {
+        this.client = client;
         this.socket = socket;
         socket.textMessageHandler(text -> heard(new JsonObject(text)));
     }
@@ -34,9 +40,9 @@ final class DevTools {
                 new WebSocketClientOptions().setMaxFrameSize(LARGEST).setMaxMessageSize(LARGEST);
         WebSocketConnectOptions where =
                 new WebSocketConnectOptions().setHost("127.0.0.1").setPort(port).setURI(path);
+        WebSocketClient client = vertx.createWebSocketClient(options);
         // A busy browser may close the first one.
-        return new DevTools(Eventually.persistently(
-                () -> Eventually.answer(vertx.createWebSocketClient(options).connect(where))));
+        return new DevTools(client, Eventually.persistently(() -> Eventually.answer(client.connect(where))));
     }
 
     /** Every message that is no answer. */
