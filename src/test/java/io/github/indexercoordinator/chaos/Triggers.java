@@ -1,12 +1,16 @@
 package io.github.indexercoordinator.chaos;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Asks nodes for runs over HTTP, about twice a second, and remembers which of them said yes. */
 final class Triggers {
@@ -14,7 +18,9 @@ final class Triggers {
 
     private final Rig rig;
     private final Random random;
-    private final List<Accepted> accepted = new ArrayList<>();
+    private final List<Accepted> accepted = new CopyOnWriteArrayList<>();
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private long next = System.nanoTime();
     private int asked;
 
@@ -46,24 +52,20 @@ final class Triggers {
 
     private void ask(String node, Job job, String id) {
         long at = System.currentTimeMillis() * 1000;
-        try {
-            HttpURLConnection request = (HttpURLConnection)
-                    URI.create("http://127.0.0.1:" + rig.node(node).port() + "/api/triggers/" + job.id())
-                            .toURL()
-                            .openConnection();
-            request.setRequestMethod("POST");
-            request.setDoOutput(true);
-            request.setConnectTimeout(500);
-            request.setReadTimeout(500);
-            request.setRequestProperty("Content-Type", "application/json");
-            request.getOutputStream().write(("{\"id\":\"" + id + "\"}").getBytes(StandardCharsets.UTF_8));
-            if (request.getResponseCode() == HttpURLConnection.HTTP_ACCEPTED) {
-                accepted.add(new Accepted(job, id, at));
-            }
-        } catch (IOException frozenOrGone) {
-            // Whoever got no yes has no promise.
-            return;
-        }
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + rig.node(node).port() + "/api/triggers/" + job.id()))
+                .timeout(Duration.ofSeconds(15))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        JsonObject.of("id", id).encode()))
+                .build();
+        // A slow answer is a promise too, and waiting for it here would delay the faults. No answer promises nothing.
+        var unused = client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                .thenAccept(response -> {
+                    if (response.statusCode() == HttpURLConnection.HTTP_ACCEPTED) {
+                        accepted.add(new Accepted(job, id, at));
+                    }
+                });
     }
 
     List<Accepted> accepted() {
