@@ -1,10 +1,14 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.event.redis.EventNames;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisServer;
 import io.github.indexercoordinator.link.RedisSubscription;
 import io.github.indexercoordinator.link.RedisSubscription.Channel;
+import io.github.indexercoordinator.node.Addresses;
+import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -14,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Hears the events of every node, and says where it has missed some. */
 final class EventFeed implements RedisSubscription.Listener {
@@ -25,7 +30,8 @@ final class EventFeed implements RedisSubscription.Listener {
     private final RedisSubscription subscription;
 
     /** @param notes hears what is no event, for people */
-    EventFeed(Vertx vertx, RedisServer redis, EventNames names, Consumer<JsonObject> events, Consumer<String> notes) {
+    private EventFeed(
+            Vertx vertx, RedisServer redis, EventNames names, Consumer<JsonObject> events, Consumer<String> notes) {
         this.events = events;
         this.notes = notes;
         subscription = new RedisSubscription(
@@ -35,9 +41,24 @@ final class EventFeed implements RedisSubscription.Listener {
                 List.of(new Channel(names.channelPattern(), true, LARGEST_EVENT, this)));
     }
 
-    /** Completes when events are heard; fails when the first try for that does. */
-    Future<Void> begun() {
-        return begun.future();
+    /** Completes once subscribed. With Redlock every server has the events, so each is tried before this fails. */
+    static Future<EventFeed> open(
+            Vertx vertx, Configuration configuration, Consumer<JsonObject> events, Consumer<String> notes) {
+        RedisServer redis = new Addresses(configuration).anyRedis("cli-events");
+        int servers = configuration.redis().topology() == Topology.REDLOCK
+                ? configuration.redis().uris().size()
+                : 1;
+        Supplier<Future<EventFeed>> attempt =
+                () -> new EventFeed(vertx, redis, Servers.eventNames(configuration), events, notes).subscribed();
+        Future<EventFeed> opened = attempt.get();
+        for (int i = 1; i < servers; i++) {
+            opened = opened.recover(down -> attempt.get());
+        }
+        return opened;
+    }
+
+    private Future<EventFeed> subscribed() {
+        return begun.future().map(this).recover(cause -> close().transform(closed -> Future.failedFuture(cause)));
     }
 
     Future<Void> close() {

@@ -5,7 +5,6 @@ import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockStatus;
-import io.github.indexercoordinator.node.Addresses;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
@@ -54,13 +53,9 @@ final class TriggerTransport {
     /** Subscribes to the fleet's events. Fails only if Redis does not match the configuration. */
     Future<Void> subscribe(Consumer<JsonObject> listener) {
         // Polling the ledger makes up for events that are missed, or for a subscription that fails.
-        feed = new EventFeed(
-                vertx,
-                new Addresses(configuration).anyRedis("cli-events"),
-                Servers.eventNames(configuration),
-                listener,
-                missed -> {});
-        return Future.all(servers().fit(), feed.begun().otherwiseEmpty()).mapEmpty();
+        Future<EventFeed> opened =
+                EventFeed.open(vertx, configuration, listener, missed -> {}).onSuccess(subscribed -> feed = subscribed);
+        return Future.all(servers().fit(), opened.otherwiseEmpty()).mapEmpty();
     }
 
     /** Publishes the trigger on every Redis server. Completes with the number of subscribers. */

@@ -3,8 +3,6 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.event.PrintableText;
-import io.github.indexercoordinator.node.Addresses;
-import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -60,14 +58,8 @@ final class WatchCommand extends Subcommand implements Callable<Integer> {
 
     /** Fails when Redis does not respond at first; otherwise never completes. */
     private Future<Integer> watch(Vertx vertx, Configuration configuration, List<String> names) {
-        EventFeed feed = new EventFeed(
-                vertx,
-                new Addresses(configuration).anyRedis("cli-events"),
-                Servers.eventNames(configuration),
-                event -> show(event, names),
-                this::note);
-        return feed.begun()
-                .recover(cause -> feed.close().transform(closed -> Future.failedFuture(CommandFailure.ofRedis(cause))))
+        return EventFeed.open(vertx, configuration, event -> show(event, names), this::note)
+                .recover(cause -> Future.failedFuture(CommandFailure.ofRedis(cause)))
                 .compose(begun -> Promise.<Integer>promise().future());
     }
 

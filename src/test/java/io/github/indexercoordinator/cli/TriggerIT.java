@@ -155,6 +155,19 @@ final class TriggerIT {
     }
 
     @Test
+    void answerArrivesWhileTheFirstRedlockServerIsDown() throws Exception {
+        node("web1", event("skipped").put("reason", "paused"));
+        try (RedisProcess down = new RedisProcess().start();
+                RedisProcess third = new RedisProcess().start()) {
+            down.kill();
+            Spoken spoken = trigger(
+                    "-q price",
+                    "topology: redlock, uris: [%s, %s, %s]".formatted(down.uri(), redis.uri(), third.uri()));
+            assertThat(spoken.exitCode()).as(spoken.err()).isZero();
+        }
+    }
+
+    @Test
     void patienceEnds() throws Exception {
         node("web1", event("lock-won"));
         assertEquals(ExitCode.ELAPSED.value(), trigger("price --wait=300ms").exitCode());
@@ -246,12 +259,16 @@ final class TriggerIT {
     }
 
     private Spoken trigger(String arguments) throws Exception {
+        return trigger(arguments, "uris: [" + redis.uri() + "]");
+    }
+
+    private Spoken trigger(String arguments, String redisSettings) throws Exception {
         Path file = Files.writeString(directory.resolve("c.yaml"), """
                 node: web1
-                redis: { uris: [%s] }
+                redis: { %s }
                 http: { port: %d }
                 indexers: { price: {}, stock: {} }
-                """.formatted(redis.uri(), httpPort));
+                """.formatted(redisSettings, httpPort));
         HostParts host = new HostParts(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
         ConfigurationSource source =
                 named -> new ConfigurationLoader(Map.of(), directory, List.of(file), () -> "host").load(file);
