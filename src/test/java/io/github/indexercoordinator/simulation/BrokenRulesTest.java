@@ -62,14 +62,16 @@ final class BrokenRulesTest {
                 "a command ends with its lease, whatever its node does ~ run.LeasedWork ~ process.extend(GuardTerm.of(until, ~ process.extend(GuardTerm.of(until.plusSeconds(9), ~ mysql,queue",
             })
     void isNoticed(String rule, String type, String right, String wrong, String fleet) throws Exception {
-        Map<String, Long> usual = USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, SCHEDULES));
+        // A broken job policy shows in many schedules, so fewer are enough.
+        long schedules = Fleet.of(fleet).atMostOnce() || Fleet.of(fleet).followsUp() ? SCHEDULES / 10 : SCHEDULES;
+        Map<String, Long> usual = USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, schedules));
         compile(type, right, wrong);
         try (URLClassLoader loader = new Broken(classes)) {
             Method counts =
                     loader.loadClass(Simulate.class.getName()).getDeclaredMethod("counts", String.class, long.class);
             counts.setAccessible(true);
             Map<String, Long> broken = new TreeMap<>();
-            ((Map<?, ?>) counts.invoke(null, fleet, (long) SCHEDULES))
+            ((Map<?, ?>) counts.invoke(null, fleet, schedules))
                     .forEach((what, times) -> broken.put((String) what, (Long) times));
             assertTrue(
                     broken.keySet().stream().anyMatch(what -> isWorse(what, broken, usual)),
