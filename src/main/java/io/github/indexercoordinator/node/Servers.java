@@ -165,7 +165,9 @@ public final class Servers {
             boolean shared = looksRole.equals(role);
             RedisLink writes =
                     redisLink(forWrites.get(i), links.writes(), run, shared ? writable.onlyAfterFailures() : writable);
-            RedisLink looks = shared ? writes : redisLink(forLooks.get(i), links.reads(), run, HealthCheck.none());
+            HealthCheck<RedisLink.Scripts> readable =
+                    writable.forReader(writes::isUp, () -> writable.routine().apply(writes::run));
+            RedisLink looks = shared ? writes : redisLink(forLooks.get(i), links.reads(), run, readable);
             redis.add(new RedisPart(name, looks, run));
             members.add(new Member(
                     migrating(

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.testing;
 
-import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -29,7 +28,7 @@ public final class GaleraCluster extends ServerProcess {
         int seedPort = RedisProcess.freePort();
         startMember(seedPort, "", 1);
         startMember(RedisProcess.freePort(), "127.0.0.1:" + seedPort, 2);
-        replicateAccount();
+
         runs(new ProcessBuilder(
                         haproxy.get().toString(),
                         "-db",
@@ -46,39 +45,18 @@ public final class GaleraCluster extends ServerProcess {
                 "--wsrep-provider=" + PROVIDER,
                 "--binlog-format=ROW",
                 "--innodb-autoinc-lock-mode=2",
-                // Both start from the same empty installation, so there is no state to transfer.
-                "--wsrep-sst-method=skip",
+                "--wsrep-sst-method=rsync",
+                "--wsrep-sst-receive-address=127.0.0.1:" + RedisProcess.freePort(),
+                "--innodb-log-file-size=8M",
                 "--wsrep-cluster-address=gcomm://" + seed,
                 "--wsrep-node-address=127.0.0.1:" + groupPort,
                 "--wsrep-provider-options=gmcast.listen_addr=tcp://127.0.0.1:%d;ist.recv_addr=127.0.0.1:%d;gcache.size=16M;pc.weight=%d"
                         .formatted(groupPort, RedisProcess.freePort(), weight));
         members.add(member);
+        if (!seed.isEmpty()) {
+            member.prepareForStateTransfer();
+        }
         member.start();
-    }
-
-    /** A joining member rejects the statements of its init file, so it gets the account from the first. */
-    private void replicateAccount() throws Exception {
-        eventually(
-                "the second member has the account",
-                () -> succeeds(
-                                member(0),
-                                "CREATE USER IF NOT EXISTS test@'127.0.0.1'; GRANT ALL ON *.* TO test@'127.0.0.1'")
-                        && succeeds(member(1), "DO 0"));
-    }
-
-    private static boolean succeeds(MariadbProcess member, String sql) throws Exception {
-        return new ProcessBuilder(
-                                member.client().toString(),
-                                "--no-defaults",
-                                "-h127.0.0.1",
-                                "-P" + member.port(),
-                                "-utest",
-                                "-e",
-                                sql)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start()
-                        .waitFor()
-                == 0;
     }
 
     /** Without {@code on-marked-down shutdown-sessions}, so open connections stay with a failed member. */

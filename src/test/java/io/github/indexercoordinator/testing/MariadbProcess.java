@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -119,6 +120,17 @@ public final class MariadbProcess extends ServerProcess {
         runs(server.start());
         Eventually.eventually("MariaDB takes connections", Duration.ofMinutes(1), this::ready);
         return this;
+    }
+
+    /** Creates an empty data directory for Galera's rsync daemon, which runs as nobody when root starts it. */
+    void prepareForStateTransfer() throws IOException {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        if (System.getProperty("user.name").equals("root")) {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+            Files.setOwner(
+                    data, data.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        }
+        Files.writeString(folder.resolve("init.sql"), "");
     }
 
     private boolean ready() throws IOException {

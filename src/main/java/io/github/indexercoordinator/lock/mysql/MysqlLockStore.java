@@ -50,6 +50,7 @@ public final class MysqlLockStore implements LockStore {
         getLocks = new GetLocks(names, address.idleSeconds());
         Greeting greeting = new Greeting(names, statements);
         WriteProbe probe = new WriteProbe(names.table());
+        HealthCheck<MysqlSession> writable = new HealthCheck<>(probe::withoutChange, probe::withCommit);
         LinkPair health = new LinkPair(listener);
         writes = new MysqlLink(
                 vertx,
@@ -57,14 +58,15 @@ public final class MysqlLockStore implements LockStore {
                 random,
                 health.writes(),
                 session -> greeting.greet(session).compose(ready -> getLocks.begin(session)),
-                new HealthCheck<>(probe::withoutChange, probe::withCommit));
+                writable);
         looks = new MysqlLink(
                 vertx,
                 address.named(address.name() + "-looks"),
                 random,
                 health.reads(),
                 greeting::greet,
-                HealthCheck.of(greeting::look));
+                writable.forReader(writes::isUp, () -> writes.use(probe::withoutChange))
+                        .after(greeting::look));
     }
 
     @Override

@@ -168,6 +168,23 @@ abstract class MysqlFaultContract {
     }
 
     @Test
+    void bothSessionsLeaveADemotedPrimary() throws Exception {
+        try (MariadbProcess successor = new MariadbProcess().start();
+                MysqlProbe setup = new MysqlProbe(vertx, successor.uri("faults"));
+                FaultProxy proxy = new FaultProxy("127.0.0.1", server.port())) {
+            setup.tell("GRANT ALL ON faults.* TO node@'127.0.0.1' IDENTIFIED BY 'secret'");
+            MysqlLockStore store = open(uri(proxy.port()));
+            proxy.leadTo(successor.port());
+            admin.tell("SET GLOBAL read_only = 1");
+            eventually("no session is left", () -> sessions() == 0);
+            persistently(() -> answer(store.write(hold("a"))));
+            assertThat(persistently(() -> owner(store))).isEqualTo("a");
+        } finally {
+            admin.tell("SET GLOBAL read_only = 0");
+        }
+    }
+
+    @Test
     void oneBadWriteDoesNotCostTheSession() throws Exception {
         MysqlLockStore store = open(uri());
         answer(store.write(hold("a")));
