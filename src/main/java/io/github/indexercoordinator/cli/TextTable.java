@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.event.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /** A table for a person: columns as wide as they must be, two blanks between them. */
@@ -43,10 +44,12 @@ final class TextTable {
 
     /** The lines, none of which ends with blanks. */
     List<String> lines() {
-        return rows.stream().map(this::line).toList();
+        int columns = rows.stream().mapToInt(List::size).max().orElse(0);
+        int[] widths = IntStream.range(0, columns).map(this::width).toArray();
+        return rows.stream().map(row -> line(row, widths)).toList();
     }
 
-    private String line(List<Cell> row) {
+    private String line(List<Cell> row, int[] widths) {
         StringBuilder line = new StringBuilder();
         for (int column = 0; column < row.size(); column++) {
             Cell cell = row.get(column);
@@ -55,7 +58,10 @@ final class TextTable {
                     .append(
                             last
                                     ? ""
-                                    : " ".repeat(width(column) + 2 - cell.text().length()));
+                                    : " "
+                                            .repeat(widths[column]
+                                                    + 2
+                                                    - cell.text().length()));
         }
         return line.toString().stripTrailing();
     }

@@ -56,7 +56,7 @@ final class FleetPoller {
         registry = new MemberRegistry(sources);
         settings = new SettingsExchange(sources.records());
         expectations = new Expectations(sources.records());
-        jobs = new JobReader(sources.locks(), clock, expectations);
+        jobs = new JobReader(sources.locks(), clock, expectations, this::heartbeatIfDue);
         self = new SelfReport(live.current().node(), node, stores);
         initialHash = live.current().hash();
         heartbeatAt = clock.now();
@@ -105,6 +105,12 @@ final class FleetPoller {
                     self.setAvailable(false);
                 })
                 .otherwiseEmpty();
+    }
+
+    /** Keeps this node from being reported as gone while it reads thousands of jobs from a slow store. */
+    private Future<?> heartbeatIfDue() {
+        boolean due = clock.now().minus(heartbeatAt).compareTo(Membership.HEARTBEAT) >= 0;
+        return due ? heartbeat(Duration.ZERO) : Future.succeededFuture();
     }
 
     private boolean isSettled() {
@@ -168,14 +174,17 @@ final class FleetPoller {
         if (allStoresDown()) {
             return Future.succeededFuture(jobs.markUnread(all));
         }
-        Future<?> loaded = expectationsDue ? expectations.load() : Future.succeededFuture();
+        boolean update = expectationsDue;
+        Future<?> loaded = update ? expectations.load() : Future.succeededFuture();
         return Future.join(loaded, readHistoryOnce(), findChangedRows(configuration))
                 .transform(prepared -> jobs.read(all, stores.now(), maxAge))
                 .compose(statuses -> {
-                    if (!expectationsDue || loaded.failed()) {
+                    if (!update || loaded.failed()) {
                         return Future.succeededFuture(statuses);
                     }
-                    expectationsDue = false;
+                    // A reload during the read needs another update.
+                    expectationsDue =
+                            !configuration.hash().equals(live.current().hash());
                     expectations.update(statuses, !initialHash.equals(configuration.hash()), stores.now());
                     return jobs.read(all, stores.now(), maxAge);
                 });

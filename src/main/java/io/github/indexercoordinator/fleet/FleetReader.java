@@ -52,7 +52,7 @@ public final class FleetReader {
             return Future.succeededFuture(List.of());
         }
         Expectations expectations = new Expectations(sources.records());
-        JobReader reader = new JobReader(sources.locks(), clock, expectations);
+        JobReader reader = new JobReader(sources.locks(), clock, expectations, Future::succeededFuture);
         return Future.join(
                         expectations.load(),
                         HistoryDigest.read(sources, stores.now()).onSuccess(reader::use))

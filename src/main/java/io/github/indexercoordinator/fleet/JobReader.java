@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -35,13 +36,16 @@ final class JobReader {
     private final LockOperations locks;
     private final BootClock clock;
     private final Expectations expectations;
+    private final Supplier<Future<?>> beforeBatch;
     private final Map<String, Entry> entries = new HashMap<>();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private HistoryDigest history = HistoryDigest.NONE;
 
     private record Entry(JobStatus status, Optional<Expectation> expectation, Duration readAt) {}
 
-    JobReader(LockOperations locks, BootClock clock, Expectations expectations) {
+    /** @param beforeBatch work that must not wait for the end of a long read */
+    JobReader(LockOperations locks, BootClock clock, Expectations expectations, Supplier<Future<?>> beforeBatch) {
+        this.beforeBatch = beforeBatch;
         this.locks = locks;
         this.clock = clock;
         this.expectations = expectations;
@@ -65,8 +69,9 @@ final class JobReader {
         Future<?> reads = Future.succeededFuture();
         for (int from = 0; from < due.size(); from += BATCH) {
             List<IndexerSettings> batch = due.subList(from, Math.min(due.size(), from + BATCH));
-            reads = reads.transform(
-                    previous -> Future.join(batch.stream().map(this::readOne).toList()));
+            reads = reads.transform(previous -> beforeBatch.get())
+                    .transform(previous ->
+                            Future.join(batch.stream().map(this::readOne).toList()));
         }
         return reads.transform(done -> Future.succeededFuture(cached(jobs)));
     }

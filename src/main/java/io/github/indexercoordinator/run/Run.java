@@ -329,9 +329,12 @@ final class Run implements Lease.Listener {
 
     /** What a command has said before somebody killed it tells nothing. */
     private String why(RunOutcome outcome) {
+        String line = ErrorLine.of(resources.outputs().of(start.id()).orElse(""));
         return soFar.filter(result -> outcome == RunOutcome.FAILED)
-                .flatMap(result -> result.detail().or(result::signal))
-                .orElseGet(() -> ErrorLine.of(resources.outputs().of(start.id()).orElse("")));
+                .map(result -> result.detail()
+                        .or(result::signal)
+                        .orElse(line.isEmpty() ? "exit code " + result.exitCode() : line))
+                .orElse(line);
     }
 
     private RunOutcome outcome() {
