@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
@@ -60,7 +61,7 @@ final class StoreSession implements AutoCloseable {
         return Future.failedFuture(
                 cause instanceof CommandFailure || cause instanceof ConfigurationException
                         ? cause
-                        : new CommandFailure(ExitCode.UNAVAILABLE, "no lock store responds: " + cause.getMessage()));
+                        : new CommandFailure(ExitCode.UNAVAILABLE, LockOperations.explain(cause)));
     }
 
     @Override

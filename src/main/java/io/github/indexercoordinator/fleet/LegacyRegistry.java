@@ -46,7 +46,7 @@ record LegacyRegistry(FleetSources sources) {
 
     private Future<?> everywhere(Supplier<Request> request) {
         return Future.join(sources.redis().values().stream()
-                        .map(link -> link.send(request.get()))
+                        .map(link -> link.sendOptional(request.get()))
                         .toList())
                 .otherwiseEmpty();
     }
@@ -107,7 +107,7 @@ record LegacyRegistry(FleetSources sources) {
 
     private Future<@Nullable Response> send(Request request) {
         Optional<RedisLink> redis = sources.anyRedis();
-        return redis.isPresent() ? redis.get().send(request) : Future.failedFuture("Redis is down");
+        return redis.isPresent() ? redis.get().sendOptional(request) : Future.failedFuture("Redis is down");
     }
 
     private String key() {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
@@ -72,6 +73,6 @@ final class Problems {
 
     /** No lock store responds. */
     static HttpException silent(Throwable failure) {
-        return new HttpException(503, "no lock store responds: " + failure.getMessage());
+        return new HttpException(503, LockOperations.explain(failure));
     }
 }

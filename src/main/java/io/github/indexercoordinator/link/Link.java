@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Link<S extends Link.Session> {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
     private static final Duration FIRST_WAIT = Duration.ofMillis(100);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
@@ -43,6 +44,7 @@ final class Link<S extends Link.Session> {
 
     private final Vertx vertx;
     private final Context context;
+    private final CloseFuture clients = new CloseFuture();
     private final Server<S> server;
     private final LinkListener listener;
     private final Backoff backoff;
@@ -137,7 +139,7 @@ final class Link<S extends Link.Session> {
         this.context = ((VertxInternal) vertx)
                 .contextBuilder()
                 .withThreadingModel(ThreadingModel.EVENT_LOOP)
-                .withCloseFuture(new CloseFuture())
+                .withCloseFuture(clients)
                 .withClassLoader(Thread.currentThread().getContextClassLoader())
                 .build();
         this.server = server;
@@ -371,7 +373,12 @@ final class Link<S extends Link.Session> {
         Promise<Void> done = ((ContextInternal) vertx.getOrCreateContext()).promise();
         context.runOnContext(hop -> {
             shut();
-            done.complete();
+            // The event loops must outlive the sockets, but an unresponsive server must not delay a shutdown.
+            long limit = vertx.setTimer(CLOSE_TIMEOUT.toMillis(), due -> done.tryComplete());
+            clients.close().onComplete(ended -> {
+                vertx.cancelTimer(limit);
+                done.tryComplete();
+            });
         });
         return done.future();
     }

@@ -128,6 +128,16 @@ public final class RedisLink {
         return link.use(session -> session.send(request));
     }
 
+    /** Sends a command that the caller can do without. If the ACL denies it, the future fails but nothing is logged. */
+    public Future<@Nullable Response> sendOptional(Request request) {
+        return link.use(session -> session.send(request)
+                .recover(cause -> Future.failedFuture(
+                        cause instanceof LinkFailure failure && failure.code().equals("NOPERM")
+                                ? new LinkFailure(
+                                        LinkFailure.Kind.REFUSED, failure.code(), String.valueOf(failure.getMessage()))
+                                : cause)));
+    }
+
     /** Runs a script. */
     public Future<@Nullable Response> run(RedisScript script, List<String> keys, List<String> arguments) {
         return link.use(session -> scripts(session).run(script, keys, arguments));

@@ -10,6 +10,13 @@ public record LedgerFault(Kind kind, String summary, String remedy) {
         NEWER_FORMAT
     }
 
+    /** A change was refused because a store holds the job's ledger in a newer format. */
+    static final class NewerFormatException extends Exception {
+        NewerFormatException(String job, LedgerFault fault) {
+            super(job + ": " + fault.message());
+        }
+    }
+
     static LedgerFault corrupt(String detail) {
         return new LedgerFault(
                 Kind.CORRUPT,

@@ -54,6 +54,12 @@ public record LockOperations(LockStores stores) {
         record Unchanged(LockStatus now) implements Revocation {}
     }
 
+    /** Explains to the operator why an operation failed. */
+    public static String explain(Throwable failure) {
+        return (failure instanceof LedgerFault.NewerFormatException ? "" : "no lock store responds: ")
+                + failure.getMessage();
+    }
+
     /** How an indexer's lock stands now; or that of a group. */
     public Future<LockStatus> status(String name) {
         List<Future<View>> looks = stores.members().stream()
@@ -126,8 +132,8 @@ public record LockOperations(LockStores stores) {
         return status(indexer).compose(status -> {
             for (Copy copy : status.copies().values()) {
                 if (copy.newerFormat()) {
-                    return Future.failedFuture(
-                            indexer + ": " + copy.fault().orElseThrow().message());
+                    return Future.failedFuture(new LedgerFault.NewerFormatException(
+                            indexer, copy.fault().orElseThrow()));
                 }
             }
             Ledger next = wish.apply(status);

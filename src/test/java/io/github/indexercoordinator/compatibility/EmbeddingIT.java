@@ -81,6 +81,24 @@ final class EmbeddingIT {
                 .isEqualTo("0");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aNodeLogsNoErrorUnderTheAclOfAnEarlierRelease(Release release) throws Exception {
+        Path file = configuration("app", Setup.REDIS);
+        Files.writeString(file, Files.readString(file).replace("redis://", "redis://coordinator:PASSWORD@"));
+        assertThat(stores.redisServer().ask(release.read("acl.txt").strip().split(" ", -1)))
+                .isEqualTo("OK");
+        List<String> finished = finishedRuns("indexer.events");
+
+        try (LogCapture log = new LogCapture("ROOT")) {
+            EmbeddedNode node = answer(EmbeddedNode.start(application, file));
+            trigger(application, "report", "once");
+            eventually("the run has finished", () -> !finished.isEmpty());
+            answer(node.close());
+            assertThat(log.messages(Level.ERROR)).isEmpty();
+        }
+    }
+
     @Test
     void anInvalidConfigurationFailsTheStart() throws Exception {
         Path file = Files.writeString(folder.resolve("invalid.yaml"), "lock: { ttl: soon }");
