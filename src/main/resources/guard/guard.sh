@@ -17,6 +17,7 @@
 # Control lines, moments in centiseconds of the boot clock (without /proc: of the wall clock):
 #   until STOP KILL   TERM at STOP, nothing alive after KILL; the first one is awaited before anything starts; STOP 0: stop now
 #   signal NAME       to the command's process group
+#   proceed           the reply to "lingering": kill the child processes now; assumed after 2 seconds
 # A line of any other form is skipped: the moments known stay in force. The end of the input means: stop now.
 # Words: "refused" (the first line had passed, nothing was started), or "started PID", and then, only when nothing of the run is
 # alive, "empty CODE [ended] [children]". "ended": the guard stopped the work. "children": it killed child processes that
@@ -60,6 +61,7 @@ g_take() { # obeys one control line
     set -- $1
     case "$#$1" in
         3until) case $2$3 in *[!0-9]*) ;; *) g_stop=$2 g_kill=$3 ;; esac ;;
+        1proceed) g_patience=0 ;;
         2signal) kill -s "$2" -- "-$g_child" ;;
     esac
 }
@@ -173,8 +175,8 @@ g_leftovers() { # the command has exited but its children have not: waits for th
     elif [ "$g_now" -ge "$g_patience" ] && [ -n "$g_warned" ]; then
         g_how=' children'
         g_ask
-    elif [ "$g_now" -ge $((g_patience - 75)) ] && [ -z "$g_warned" ]; then
-        g_warned=1
+    elif [ "$g_now" -ge "$g_patience" ]; then
+        g_warned=1 g_patience=$((g_now + 200))
         echo lingering >&9 # the last chance to record their database connections
     fi
 }

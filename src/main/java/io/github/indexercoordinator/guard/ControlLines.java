@@ -52,6 +52,11 @@ final class ControlLines {
         }
     }
 
+    synchronized void proceed() {
+        signals.add("proceed\n");
+        write();
+    }
+
     private void write() {
         if (!writing) {
             writing = true;

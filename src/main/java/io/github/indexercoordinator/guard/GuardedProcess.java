@@ -32,6 +32,9 @@ public interface GuardedProcess {
         return Promise.<Void>promise().future();
     }
 
+    /** Lets the guard kill those child processes now. Without this call, it does so after two seconds. */
+    default void killChildren() {}
+
     /**
      * Completes once nothing of the run is alive, and only then. Fails with {@link UnprovenEndException} when that could not be
      * shown: the lease must then run out by itself.

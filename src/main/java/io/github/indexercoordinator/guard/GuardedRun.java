@@ -115,6 +115,11 @@ final class GuardedRun implements GuardedProcess {
     }
 
     @Override
+    public void killChildren() {
+        control.proceed();
+    }
+
+    @Override
     public synchronized void stop() {
         if (!stopped) {
             stopped = true;

@@ -64,6 +64,11 @@ public final class RelayedGuard implements GuardedProcess {
         return aboutToKillChildren.future();
     }
 
+    @Override
+    public void killChildren() {
+        lines.accept("proceed");
+    }
+
     /** Counts that process as gone once it has let a whole term pass without an echo: stopped, it would keep the locks for ever. */
     @Override
     public void extend(GuardTerm newTerm) {

@@ -34,6 +34,11 @@ import org.slf4j.spi.LoggingEventBuilder;
 final class LeasedWork implements Lease.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedWork.class);
 
+    /** How long recording a process's database connections may delay a signal. */
+    private static final Duration SCAN_PATIENCE = Duration.ofSeconds(2);
+    /** A stop is more urgent, because the lease may be lost. */
+    private static final Duration SCAN_PATIENCE_BEFORE_STOP = Duration.ofMillis(500);
+
     private final Contest contest;
     private final String runId;
     private final Duration killGrace;
@@ -102,7 +107,8 @@ final class LeasedWork implements Lease.Listener {
             return Future.failedFuture(new UnprovenEndException("cannot start the command: " + unexpected));
         }
         process = started;
-        host.onContext(started.aboutToKillChildren(), warning -> connections.note(started));
+        host.onContext(
+                started.aboutToKillChildren(), warning -> interrupt(SCAN_PATIENCE, GuardedProcess::killChildren));
         Promise<Ending> exit = Promise.promise();
         host.onContext(started.ended(), ending -> {
             process = null;
@@ -128,20 +134,20 @@ final class LeasedWork implements Lease.Listener {
     void stop() {
         if (!stopping) {
             stopping = true;
-            interrupt(GuardedProcess::stop);
+            interrupt(SCAN_PATIENCE_BEFORE_STOP, GuardedProcess::stop);
         }
     }
 
     /** Sends a signal, such as {@code INT}, to the running process, if there is one. */
     void signal(String name) {
-        interrupt(target -> target.signal(name));
+        interrupt(SCAN_PATIENCE, target -> target.signal(name));
     }
 
-    private void interrupt(Consumer<GuardedProcess> action) {
+    private void interrupt(Duration patience, Consumer<GuardedProcess> action) {
         GuardedProcess target = process;
         if (target != null) {
             mayHaveLeftStatements = true;
-            host.onContext(connections.noteBeforeInterrupt(target), noted -> action.accept(target));
+            host.onContext(connections.noteBeforeInterrupt(target, patience), noted -> action.accept(target));
         }
     }
 

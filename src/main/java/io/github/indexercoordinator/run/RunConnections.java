@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class RunConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RunConnections.class);
 
-    /** How long the end of a command may be put off by the look before it. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
-
     private final Optional<DatabaseSessions> database;
     private final Timers timers;
     private final TcpTable table = new TcpTable(Path.of("/proc"));
@@ -53,12 +50,12 @@ public final class RunConnections {
     }
 
     /** Completes, on any thread, when the connections are recorded or that has taken too long. Never fails. */
-    Future<Void> noteBeforeInterrupt(GuardedProcess command) {
+    Future<Void> noteBeforeInterrupt(GuardedProcess command, Duration patience) {
         if (database.isEmpty()) {
             return Future.succeededFuture();
         }
         Promise<Void> done = Promise.promise();
-        timers.after(PATIENCE, done::tryComplete);
+        timers.after(patience, done::tryComplete);
         try {
             look(command, database.get()).onComplete(looked -> done.tryComplete());
         } catch (RuntimeException | Error noThread) {

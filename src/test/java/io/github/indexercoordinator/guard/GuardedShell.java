@@ -85,6 +85,7 @@ final class GuardedShell {
                         runId, List.of(command), directory, environment, grace, Streams.CAPTURED, waitForChildren),
                 term,
                 lines::add);
+        process.aboutToKillChildren().onSuccess(warning -> process().killChildren());
         return this;
     }
 

@@ -113,7 +113,7 @@ final class RunConnectionsTest {
 
     @Test
     void aCommandIsStoppedAfterALook() {
-        connections.noteBeforeInterrupt(command).onSuccess(noted -> command.stop());
+        connections.noteBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         assertFalse(command.stopped);
         command.has(CLIENT, DATABASE);
         assertTrue(command.stopped);
@@ -122,7 +122,7 @@ final class RunConnectionsTest {
 
     @Test
     void aCommandIsStoppedWithoutALookThatTakesTooLong() {
-        connections.noteBeforeInterrupt(command).onSuccess(noted -> command.stop());
+        connections.noteBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         time.advance(Duration.ofSeconds(1));
         assertTrue(command.stopped);
     }
@@ -131,7 +131,7 @@ final class RunConnectionsTest {
     void aCommandIsStoppedAtOnceWhereThereIsNoDatabase() {
         RunConnections without = new RunConnections(Optional.empty(), time);
         without.note(command);
-        without.noteBeforeInterrupt(command).onSuccess(noted -> command.stop());
+        without.noteBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         assertTrue(command.stopped);
         assertTrue(without.end(time.now()).isEmpty());
     }
