@@ -150,12 +150,19 @@ final class Rig implements AutoCloseable {
         String indexers = Job.ALL.stream().map(Job::yaml).collect(Collectors.joining());
         return """
                 maxRuns: %d
-                redis: { topology: %s, uris: %s, commandTimeout: 500ms }
+                redis: { topology: %s,%s commandTimeout: 500ms }
                 %s
                 lock: { ttl: 4s, heartbeat: 1s, killGrace: 500ms, minInterval: 0s }
                 defaults: { command: [bash, "%s", "%s"], directory: /tmp, timeout: 60s }
                 indexers:
-                %s""".formatted(MAX_RUNS, topology(), redisUris(node), mysql(node), work(), folder, indexers);
+                %s""".formatted(
+                        MAX_RUNS,
+                        topology(),
+                        redis.isEmpty() ? "" : " uris: " + redisUris(node) + ",",
+                        mysql(node),
+                        work(),
+                        folder,
+                        indexers);
     }
 
     private String topology() {

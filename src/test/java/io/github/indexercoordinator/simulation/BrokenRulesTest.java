@@ -58,7 +58,7 @@ final class BrokenRulesTest {
                 "only a completed run settles what is owed ~ lock.Ledger ~ completed ? Math.max(settled, run.fence()) : settled ~ Math.max(settled, run.fence()) ~ redis,queue",
                 "onInterrupt: fail is stored with the grant ~ lock.Decision ~ AtMostOnce.mark(answer.ledger()) ~ answer.ledger() ~ mysql,queue,once",
                 "a node with an older configuration obeys the grant ~ lock.Decision ~ abandoned.isPresent() ~ abandoned.isPresent() && terms.atMostOnce() ~ mysql,queue,once",
-                "a running dependent does not cover a new success ~ lock.Decision ~ ? nextRun : 0 ~ ? (running ? ledger.fence() : nextRun) : 0 ~ mysql,follow",
+                "a retry is no duplicate of its trigger ~ lock.FollowUp ~ return cause.equals(RETRY) ~ return false ~ mysql,follow",
                 "a command ends with its lease, whatever its node does ~ run.LeasedWork ~ process.extend(GuardTerm.of(until, ~ process.extend(GuardTerm.of(until.plusSeconds(9), ~ mysql,queue",
             })
     void isNoticed(String rule, String type, String right, String wrong, String fleet) throws Exception {
