@@ -2,6 +2,8 @@ package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.lock.LedgerField.Tagged;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,6 +37,14 @@ public final class AtMostOnce {
                 .filter(mark -> mark.value().equals(token))
                 .map(mark -> ledger.with(MARK, mark.fence(), ""))
                 .orElse(ledger);
+    }
+
+    /** Keeps one decision from abandoning a run that may still be alive. Joining any other copy restores the mark. */
+    static Ledger hideMark(Ledger ledger) {
+        Map<String, LedgerField.Stored> fields = new HashMap<>(ledger.fields());
+        fields.remove(MARK.name());
+        return new Ledger(
+                ledger.last(), ledger.wanted(), ledger.settled(), ledger.next(), ledger.pause(), ledger.ids(), fields);
     }
 
     /** Counts an interrupted run as a failure at this time, in milliseconds since 1970. */

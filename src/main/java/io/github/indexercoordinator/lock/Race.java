@@ -296,22 +296,20 @@ public final class Race {
             before = joined.last();
             renewal = stores.quorum() == 1 && unconfirmed == null && stores.enough(obstacles.ours());
             now = views.values().stream().mapToLong(View::clock).max().orElse(0);
-            Answer answer = answer(
-                    joined,
-                    obstacles,
-                    new Sight(obstacles.indexerTaken() || busy.get(), obstacles.groupTaken(), now, asked));
+            Sight sight = new Sight(obstacles.indexerTaken() || busy.get(), obstacles.groupTaken(), now, asked);
+            Answer answer = answer(joined, obstacles, sight);
             boolean undecided = patient && obstacles.indexerTaken() && !stores.agree(copies.values(), joined.fence());
             if (!answer.granted() && (!seen || undecided)) {
                 return Future.succeededFuture(AGAIN);
             }
-            if (!answer.granted()) {
+            if (!trustsFreeLock(answer, sight)) {
                 forgottenSince = null;
             } else if (!renewal && !stores.mayGrant(copies.keySet(), contest.ttl())) {
                 return seen ? deferred(joined, restartPoll()) : Future.succeededFuture(AGAIN);
             } else if (forgotten(joined.fence())) {
                 return deferred(joined, recovery());
-
-            } else if (unconfirmed != null
+            } else if (answer.granted()
+                    && unconfirmed != null
                     && !unconfirmed.describes(answer.ledger().last())) {
                 return seen ? retract(joined, obstacles) : Future.succeededFuture(AGAIN);
             }
@@ -322,6 +320,15 @@ public final class Race {
             });
             boolean news = answer.news() && !stores.enough(informed);
             return write(answer, news, obstacles, toWrite(answer, news, obstacles), 1);
+        }
+
+        /**
+         * Whether the answer is wrong if the stores have lost a live holder's lock. Giving up a run, or queuing it for
+         * another node, restores the ledger without that lock, and the next race would then grant it at once.
+         */
+        private static boolean trustsFreeLock(Answer answer, Sight sight) {
+            boolean leftToOthers = answer.news() && !sight.indexerTaken() && !sight.groupTaken();
+            return answer.granted() || answer.kind() == Kind.GIVEN_UP || leftToOthers;
         }
 
         /** A token names one run only, so the published run is closed and the race restarts with a new token. */
@@ -340,14 +347,15 @@ public final class Race {
             if (asks.isEmpty()) {
                 return Future.succeededFuture(new Outcome.Unanswered(wait, true));
             }
-            Answer answer = rule.decide(joined, asks, new Sight(false, /* groupTaken= */ true, now, asked), token);
+            Sight blocked = new Sight(false, /* groupTaken= */ true, now, asked);
+            Answer answer = rule.decide(AtMostOnce.hideMark(joined), asks, blocked, token);
             List<Future<View>> writes = stores.toWrite().stream()
                     .filter(copies::containsKey)
                     .map(store -> storeRequest(store, answer.ledger()))
                     .toList();
             return Future.join(writes).transform(all -> {
                 if (stores.enough(applied)) {
-                    memory.learn(answer.ledger());
+                    memory.learn(answer.ledger().join(joined));
                     return Future.succeededFuture(new Outcome.Unanswered(wait, true, Optional.of(answer)));
                 }
                 return all.succeeded() ? Future.succeededFuture(AGAIN) : unanswered();

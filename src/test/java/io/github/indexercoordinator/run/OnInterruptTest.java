@@ -69,4 +69,33 @@ final class OnInterruptTest {
         assertThat(fleet.published("lock-won", "triggerId")).containsExactly("t1", "t2");
         assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isFalse();
     }
+
+    @Test
+    void dataLossDoesNotMakeALiveRunLookInterrupted() throws Exception {
+        fleet.start(JOBS, "web1", "web2");
+        fleet.trigger("web1", "a", "t1");
+        fleet.advanceSeconds(65);
+        fleet.store().forget();
+
+        assertThat(fleet.trigger("web2", "a", "t2")).isEqualTo("queued recovery");
+        fleet.advanceSeconds(120);
+        assertThat(fleet.runs()).containsExactly("a@web1#1");
+        assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isFalse();
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(5);
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("t1", "t2");
+    }
+
+    @Test
+    void runThatDiedWithTheStoresDataIsStillAbandoned() throws Exception {
+        fleet.start(JOBS, "web1", "web2");
+        fleet.trigger("web1", "a", "t1");
+        fleet.advanceSeconds(65);
+        fleet.kill("web1");
+        fleet.store().forget();
+        fleet.advanceSeconds(300);
+
+        assertThat(fleet.runs()).containsExactly("a@web1#1");
+        assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isTrue();
+    }
 }

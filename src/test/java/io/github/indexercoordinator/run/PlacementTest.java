@@ -74,4 +74,16 @@ final class PlacementTest {
 
         assertThat(fleet.runs()).containsExactly("a@web1#1", "b@web2#1", "c@web1#1");
     }
+
+    @Test
+    void queuingForAnotherNodeDoesNotEndTheWaitAfterDataLoss() throws Exception {
+        fleet.start(PINNED, "web1", "db1", "db2");
+        fleet.trigger("db1", "a", "t1");
+        fleet.advanceSeconds(61);
+        fleet.store().forget();
+        fleet.trigger("web1", "a", "t2");
+        fleet.advanceSeconds(120);
+
+        assertThat(fleet.runs()).containsExactly("a@db1#1");
+    }
 }
