@@ -23,12 +23,18 @@ record CatchUpBaseline(String schedule, int pauseNumber, Instant since) {
         return ledger.get(FIELD).map(LedgerField.Tagged::value).orElse(OFF);
     }
 
-    /** This baseline if it still applies, otherwise one that starts now. */
+    /** This baseline if it still applies, otherwise one that starts with the new schedule or the resume. */
     CatchUpBaseline updatedFor(Schedule current, Pause pause, Instant now) {
         String hash = Ask.key(current.expression() + " " + current.zone().normalized());
-        // Resuming erases the times of the pause, so any earlier slot may have been paused.
-        boolean resumed = pause.until() == 0 && pause.number() > pauseNumber;
-        return hash.equals(schedule) && !resumed ? this : new CatchUpBaseline(hash, pause.number(), now);
+        if (!hash.equals(schedule)) {
+            return new CatchUpBaseline(hash, pause.number(), now);
+        }
+        if (pause.until() != 0 || pause.number() <= pauseNumber) {
+            return this;
+        }
+        // Version 0.1 does not record when it resumed a job, so any earlier slot may have been paused.
+        Instant resumed = pause.since() == 0 ? now : Instant.ofEpochMilli(pause.since());
+        return new CatchUpBaseline(hash, pause.number(), resumed.isAfter(since) ? resumed : since);
     }
 
     private JsonObject toJson() {

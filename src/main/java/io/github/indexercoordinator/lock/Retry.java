@@ -41,7 +41,9 @@ public record Retry(
         }
         // A failure is final after all if a new trigger replaced its retry. Otherwise a job that is triggered more
         // often than it is retried would never be reported.
-        boolean replaced = used == 0 && outstanding(ledger).isPresent();
+        boolean replaced = used == 0
+                && outstanding(ledger).isPresent()
+                && ofCurrentFailures(ledger).isPresent();
         RunInfo info = failed.info();
         return Optional.of(new Retry(
                 failed.fence(),
@@ -56,7 +58,7 @@ public record Retry(
 
     /** The retry of the last completed run, whether it is delayed, queued or running. Empty if the outcome is final. */
     public static Optional<Retry> outstanding(Ledger ledger) {
-        return ofCurrentFailures(ledger).filter(retry -> retry.fence == ledger.settled());
+        return ledger.get(FIELD, ledger.settled());
     }
 
     /** The number of consecutive failures, counting a run and its retries as one once they have all failed. */

@@ -109,4 +109,17 @@ final class CatchUpTest {
 
         assertThat(fleet.runs()).containsExactly("a@web1#1");
     }
+
+    @Test
+    void runsASlotThatWasMissedAfterAResume() throws Exception {
+        fleet.start(JOBS, "web1");
+        Eventually.answer(fleet.operations().pause("a", new Pause.Order(Duration.ofMinutes(60), "test", "")));
+        fleet.kill("web1");
+        fleet.advanceSeconds(60);
+        Eventually.answer(fleet.operations().resume("a"));
+        fleet.advanceSeconds(840);
+        fleet.start(JOBS, "web1");
+
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("1970-01-01T01:10Z");
+    }
 }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RetryTest {
     private static final String JOBS = "indexers: { a: { retries: [10s, 30s] } }";
@@ -96,5 +98,21 @@ final class RetryTest {
         assertThat(fleet.runs()).hasSize(1);
         fleet.advanceSeconds(3);
         assertThat(fleet.runs()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "php"})
+    void survivesAnExecOrSocketLockBetweenAttempts(String program) throws Exception {
+        fleet.start(JOBS, "web1", "web2");
+        fleet.trigger("web1", "a", "t1");
+        fleet.exit(0, 1);
+        fleet.advanceSeconds(1);
+        fleet.lockBriefly("a", program);
+        fleet.advanceSeconds(10);
+        assertThat(fleet.runs()).containsExactly("a@web1#1", "a@web2#2");
+        fleet.exit(1, 1);
+
+        assertThat(fleet.published("released", "retryInMs")).containsExactly("10000", "30000");
+        assertThat(Retry.finalFailures(fleet.ledger("a"))).isZero();
     }
 }

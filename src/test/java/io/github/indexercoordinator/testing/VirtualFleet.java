@@ -7,9 +7,13 @@ import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.followup.FollowUpLoop;
+import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LedgerJson;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.run.Indexer;
 import io.github.indexercoordinator.run.JobPeers;
 import io.github.indexercoordinator.run.RunOutputs;
@@ -109,12 +113,27 @@ public final class VirtualFleet {
         commands.get(run).exit(code);
     }
 
+    /** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
+    public void lockBriefly(String job, String program) {
+        LockStatus status = operations().status(job).result();
+        Decision.Sight free = new Decision.Sight(false, false, status.clock(), time.now());
+        RunInfo info = RunInfo.exec("shell", program).startedAt(wallClock.millis());
+        String token = "shell:1:%016d".formatted(tokens.incrementAndGet());
+        Ledger held = Decision.exec(status.ledger(), free, info, token).ledger();
+        Ledger released = held.ended(held.last().over("succeeded", wallClock.millis()), /* completed= */ false);
+        store.remembers(job, LedgerJson.of(released));
+    }
+
     /** The value of a field in each event of this name. */
     public List<String> published(String event, String field) {
         return events.stream()
                 .filter(json -> json.getString("event").equals(event))
                 .map(json -> String.valueOf(json.getValue(field)))
                 .toList();
+    }
+
+    public VirtualTime time() {
+        return time;
     }
 
     public SilenceableStore store() {
