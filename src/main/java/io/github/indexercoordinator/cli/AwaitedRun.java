@@ -67,7 +67,21 @@ final class AwaitedRun {
             return named && run.stage() == Stage.FINAL;
         }
         // An unrelated later run says nothing about a run whose end was missed.
-        return named || current.stage() != Stage.RUNNING || run.origin() != Origin.TRIGGER;
+        boolean itsRetry = run.origin() == Origin.RETRY && run.triggerId().equals(current.triggerId());
+        return named || current.stage() != Stage.RUNNING || run.origin() == Origin.REPEAT || itsRetry;
+    }
+
+    /** Whether this is a later job run than the one being followed. */
+    boolean isBehind(ObservedRun run) {
+        return current != null && run.origin() != Origin.OTHER_COMMAND && run.fence() > current.fence();
+    }
+
+    boolean started() {
+        return current != null;
+    }
+
+    boolean awaitsRetry() {
+        return current != null && current.stage() == Stage.AWAITS_RETRY;
     }
 
     /** The final outcome, once it is known. */

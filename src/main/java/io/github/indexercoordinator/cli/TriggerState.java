@@ -3,11 +3,13 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.cli.ObservedRun.Origin;
 import io.github.indexercoordinator.cli.ObservedRun.Stage;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.RunStats;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,14 +18,22 @@ import java.util.Optional;
  * What a job's ledger says about one trigger.
  *
  * @param last the job's newest run; empty if there is none
+ * @param previous the last completed job run, if a newer run or lock has replaced it and its outcome is still known
  * @param locked whether the job's lock is held
  * @param wanted the smallest fence of a run that answers the trigger; empty if the ledger does not know the trigger,
  *     or if it was read through a node
  * @param done whether such a run has completed
  * @param retryPending whether the job's last failure is not final yet
+ * @param lost whether the ledger has neither the trigger nor a pending run that would answer it
  */
 record TriggerState(
-        Optional<ObservedRun> last, boolean locked, Optional<Long> wanted, boolean done, boolean retryPending) {
+        Optional<ObservedRun> last,
+        Optional<ObservedRun> previous,
+        boolean locked,
+        Optional<Long> wanted,
+        boolean done,
+        boolean retryPending,
+        boolean lost) {
     /** @param remember how long the nodes treat a trigger id as used */
     static TriggerState of(LockStatus status, String triggerId, Duration remember) {
         Ledger ledger = status.ledger();
@@ -41,10 +51,38 @@ record TriggerState(
                 info.failures().error());
         return new TriggerState(
                 Optional.of(last).filter(run -> run.fence() > 0),
+                ledger.fence() > ledger.settled() ? awaitingRetry(ledger).or(() -> archived(ledger)) : Optional.empty(),
                 status.holder().isPresent(),
                 wanted,
                 wanted.isPresent() && status.done(triggerId),
-                retryPending);
+                retryPending,
+                wanted.isEmpty() && !ledger.owed());
+    }
+
+    private static Optional<ObservedRun> awaitingRetry(Ledger ledger) {
+        return Retry.outstanding(ledger)
+                .map(retry -> new ObservedRun(
+                        retry.fence(),
+                        retry.triggerId(),
+                        retry.number() > 1 ? Origin.RETRY : Origin.TRIGGER,
+                        Stage.AWAITS_RETRY,
+                        RunOutcome.FAILED.label(),
+                        ""));
+    }
+
+    private static Optional<ObservedRun> archived(Ledger ledger) {
+        return RunStats.endingWith(ledger, ledger.settled()).map(stats -> {
+            // The ledger keeps a run's trigger until the next one arrives.
+            boolean named = !ledger.owed() && ledger.next().at() == stats.startedAt();
+            RunOutcome outcome = stats.succeededAt() == stats.endedAt() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
+            return new ObservedRun(
+                    ledger.settled(),
+                    named ? ledger.next().trigger() : "",
+                    Origin.TRIGGER,
+                    Stage.FINAL,
+                    outcome.label(),
+                    "");
+        });
     }
 
     /** Reads the response to {@code GET /api/indexers/JOB?triggerId=ID}. */
@@ -63,7 +101,9 @@ record TriggerState(
                             outcome,
                             EventText.of(run, "error"));
                 });
-        return new TriggerState(last, status.getBoolean("held"), Optional.empty(), done, retryPending);
+        boolean lost = last.isEmpty() && status.getValue("waiting") == null;
+        return new TriggerState(
+                last, Optional.empty(), status.getBoolean("held"), Optional.empty(), done, retryPending, lost);
     }
 
     private static Stage stage(String outcome, boolean settled, boolean retryPending) {

@@ -27,6 +27,8 @@ final class TriggerWait {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     /** Longer than a healthy node takes to answer, or to repeat a run whose lock is free. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
+    /** After a store has lost a queued trigger, a node that remembers it stores it again within about one TTL. */
+    private static final Duration RESTORE_TIME = Duration.ofMinutes(5);
 
     /** The fleet, as far as this trigger and job are concerned. */
     interface Source {
@@ -207,10 +209,12 @@ final class TriggerWait {
         boolean ourSuccess = last.filter(newest -> newest.triggerId().equals(request.id())
                         && newest.verdict().exitCode() == ExitCode.DONE)
                 .isPresent();
-        boolean needsHistory =
-                request.waits() && state.done() && !ourSuccess && !(state.retryPending() && run.following());
+        boolean needsHistory = request.waits() && state.done() && !ourSuccess && !followsRetries(state);
         Future<Void> replayed = needsHistory ? replayHistory(state, skipped) : Future.succeededFuture();
         return replayed.map(ready -> {
+            if (state.accepted() || run.following()) {
+                state.previous().ifPresent(run::observe);
+            }
             last.filter(run::observe).ifPresent(news -> lastProgress = clock.now());
             return null;
         });
@@ -251,7 +255,7 @@ final class TriggerWait {
         } else if (!request.waits() || run.verdict().isPresent()) {
             evaluateAnswers();
         } else if (run.following()) {
-            state.ifPresent(this::evaluateRun);
+            state.ifPresentOrElse(this::evaluateRun, () -> lastProgress = clock.now());
         } else if (answers.skip().isPresent()) {
             // The node that won the race for this trigger may not have answered yet.
             if (answers.complete() || silentFor(POLL_INTERVAL)) {
@@ -286,13 +290,26 @@ final class TriggerWait {
     }
 
     private void evaluateRun(TriggerState state) {
-        if (state.retryPending() || (state.locked() && !state.done())) {
+        boolean finished = state.done() && !followsRetries(state);
+        boolean queued = !run.started() && !state.lost();
+        boolean betweenAttempts = run.awaitsRetry() && state.retryPending();
+        if (!finished && (state.locked() || queued || betweenAttempts)) {
             lastProgress = clock.now();
-        } else if (silentFor(SILENCE) && state.done()) {
+        } else if (finished && silentFor(SILENCE)) {
             decide(Verdict.result(ExitCode.UNAVAILABLE, "the run has finished, but its outcome is unknown"));
-        } else if (silentFor(SILENCE)) {
+        } else if (run.started() && silentFor(SILENCE)) {
             run.notRepeated().ifPresent(this::decide);
+        } else if (silentFor(RESTORE_TIME)) {
+            decide(Verdict.result(
+                    ExitCode.UNAVAILABLE, "the lock store has lost the queued trigger; the job may not run"));
         }
+    }
+
+    /** Whether the job's pending retry concerns the awaited run, and not a later trigger's. */
+    private boolean followsRetries(TriggerState state) {
+        return state.retryPending()
+                && run.following()
+                && state.last().filter(run::isBehind).isEmpty();
     }
 
     private static String unanswered(Duration limit) {

@@ -56,6 +56,11 @@ public record RunStats(
         return ledger.get(FIELD).map(LedgerField.Tagged::value);
     }
 
+    /** The stored summary, if its newest run is the one with this fencing token. */
+    public static Optional<RunStats> endingWith(Ledger ledger, long fence) {
+        return ledger.get(FIELD, fence);
+    }
+
     /** Adds the last run to the stored summary, before the next run replaces it. */
     static Ledger archiveLastRun(Ledger ledger) {
         RunInfo last = ledger.last().info();

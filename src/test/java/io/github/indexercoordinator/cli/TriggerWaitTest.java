@@ -24,8 +24,8 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     private final VirtualTime time = new VirtualTime();
     private final List<JsonObject> history = new ArrayList<>();
-    private Future<TriggerState> state = Future.succeededFuture(new TriggerState(
-            Optional.of(run(1, "earlier", Stage.FINAL, "succeeded")), false, Optional.empty(), false, false));
+    private Future<TriggerState> state = Future.succeededFuture(
+            stateOf(Optional.of(run(1, "earlier", Stage.FINAL, "succeeded")), false, Optional.empty(), false, false));
     private Future<Optional<JsonObject>> httpAnswer = Future.failedFuture("no node");
     private TriggerWait wait = create(Optional.of(Duration.ofDays(1)));
 
@@ -120,7 +120,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     @Test
     void olderNodeIsGivenTimeAfterDataLoss() {
-        state = Future.succeededFuture(new TriggerState(Optional.empty(), false, Optional.empty(), false, false));
+        state = Future.succeededFuture(stateOf(Optional.empty(), false, Optional.empty(), false, false));
         wait.published(1);
         assertWaitsFor(19);
         receive(released(FENCE, "succeeded"));
@@ -129,8 +129,8 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     @Test
     void expiredUseOfTheSameIdIsNoAnswer() {
-        state = Future.succeededFuture(new TriggerState(
-                Optional.of(run(1, ID, Stage.FINAL, "succeeded")), false, Optional.empty(), false, false));
+        state = Future.succeededFuture(
+                stateOf(Optional.of(run(1, ID, Stage.FINAL, "succeeded")), false, Optional.empty(), false, false));
         wait.published(1);
         assertThat(codeAfter(10)).isEqualTo(ExitCode.UNAVAILABLE);
     }
@@ -238,7 +238,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
         wait.published(1);
         assertWaitsFor(600);
         state = Future.succeededFuture(
-                new TriggerState(Optional.of(run(FENCE, ID, stage, outcome)), false, Optional.of(FENCE), false, false));
+                stateOf(Optional.of(run(FENCE, ID, stage, outcome)), false, Optional.of(FENCE), false, false));
         assertWaitsFor(9);
         assertThat(codeAfter(3)).isEqualTo(expected);
     }
@@ -275,8 +275,8 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     private void ledger(ObservedRun last) {
         boolean running = last.stage() == Stage.RUNNING;
-        state = Future.succeededFuture(new TriggerState(
-                Optional.of(last), running, Optional.of(FENCE), !running, last.stage() == Stage.AWAITS_RETRY));
+        state = Future.succeededFuture(
+                stateOf(Optional.of(last), running, Optional.of(FENCE), !running, last.stage() == Stage.AWAITS_RETRY));
     }
 
     private void receive(JsonObject... events) {
@@ -298,6 +298,11 @@ final class TriggerWaitTest implements TriggerWait.Source {
     private ExitCode code() {
         assertThat(wait.verdict().isComplete()).as("decided").isTrue();
         return wait.verdict().result().exitCode();
+    }
+
+    private static TriggerState stateOf(
+            Optional<ObservedRun> last, boolean locked, Optional<Long> wanted, boolean done, boolean retryPending) {
+        return new TriggerState(last, Optional.empty(), locked, wanted, done, retryPending, /* lost= */ false);
     }
 
     private static ObservedRun run(long fence, String id, Stage stage, String outcome) {
