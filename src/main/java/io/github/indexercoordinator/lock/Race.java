@@ -229,6 +229,18 @@ public final class Race {
         return attempt(List::of, () -> true, 0).mapEmpty();
     }
 
+    /**
+     * Like {@link #giveUp}, but keeps retracting an unconfirmed grant in the background until the stores respond. That
+     * frees the token's locks at an unknown time, so neither this race nor its token may be used again.
+     */
+    public Future<Void> close() {
+        return giveUp().andThen(tried -> {
+            if (unconfirmed != null) {
+                unconfirmed.retractExceptIn(Set.of());
+            }
+        });
+    }
+
     /** Up to 2 ms, doubled each time, so that those who met do not meet again. */
     private Duration pause(int number) {
         return Duration.ofNanos(1000 * random.nextLong(2_000L << Math.min(number, MOST_DOUBLINGS)));

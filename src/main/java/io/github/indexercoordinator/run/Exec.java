@@ -246,7 +246,9 @@ public final class Exec implements Lease.Listener {
     }
 
     private void giveUp(Result why) {
-        race.giveUp().onSuccess(free -> result.tryComplete(why));
+        // A program that failed to resume may try again with the same token.
+        Future<Void> freed = order.resumes() ? race.giveUp() : race.close();
+        freed.onSuccess(free -> result.tryComplete(why));
     }
 
     private void begin(Grant grant) {

@@ -357,7 +357,7 @@ public final class Indexer {
             return Future.succeededFuture();
         }
         reloaded = null;
-        Future<Void> freed = loose ? race.giveUp() : Future.succeededFuture();
+        Future<Void> freed = loose ? race.close() : Future.succeededFuture();
         return freed.andThen(done -> configure(next));
     }
 
