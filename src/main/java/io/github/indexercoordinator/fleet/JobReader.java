@@ -142,13 +142,34 @@ final class JobReader {
     }
 
     private Future<?> readOne(IndexerSettings job) {
-        return locks.status(job.id()).map(lock -> status(job, lock)).andThen(read -> {
-            if (read.succeeded()) {
-                entries.put(job.id(), new Entry(read.result(), expectations.of(job.id()), clock.now()));
-            } else {
-                markUnread(job);
-            }
-        });
+        return locks.status(job.id())
+                .map(lock -> status(job, withRememberedRun(lock)))
+                .andThen(read -> {
+                    if (read.succeeded()) {
+                        entries.put(job.id(), new Entry(read.result(), expectations.of(job.id()), clock.now()));
+                    } else {
+                        markUnread(job);
+                    }
+                });
+    }
+
+    /** A store that has lost a ledger is no evidence that the job has recovered, so its last known run still counts. */
+    private LockStatus withRememberedRun(LockStatus lock) {
+        Entry before = entries.get(lock.name());
+        Ledger known = before == null ? Ledger.NONE : before.status().lock().ledger();
+        Ledger stored = lock.ledger();
+        if (stored.fence() > 0 || known.fence() == 0) {
+            return lock;
+        }
+        Ledger merged = new Ledger(
+                known.last(),
+                stored.wanted(),
+                stored.settled(),
+                stored.next(),
+                stored.pause(),
+                stored.ids(),
+                known.fields());
+        return new LockStatus(lock.name(), merged, lock.clock(), lock.holders(), lock.copies(), lock.silent());
     }
 
     private JobStatus status(IndexerSettings job, LockStatus lock) {
