@@ -12,61 +12,91 @@ import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TrustOptions;
-import io.vertx.mysqlclient.MySQLBuilder;
 import io.vertx.mysqlclient.MySQLConnectOptions;
 import io.vertx.mysqlclient.SslMode;
+import io.vertx.mysqlclient.spi.MySQLDriver;
 import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.PoolOptions;
+import io.vertx.sqlclient.SqlConnection;
+import io.vertx.sqlclient.spi.connection.ConnectionFactory;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Says in Vert.x's terms what a {@link MysqlAddress} asks for: a pool of one, for only a pool's close frees a stuck socket. */
+/** A Vert.x client for one connection, whose socket can be closed even while the server is unresponsive. */
 final class MysqlClient {
-    private static final Logger LOG = LoggerFactory.getLogger(MysqlClient.class);
 
     /** Enough for a statement about many locks, which would otherwise be prepared again for each use. */
     private static final int LONGEST_CACHED_STATEMENT = 16_384;
 
-    private MysqlClient() {}
+    /** For an orderly logout, without which the server logs an aborted connection. */
+    private static final Duration LOGOUT_LIMIT = Duration.ofMillis(100);
 
-    static Pool pool(Vertx vertx, MysqlAddress address) {
-        return pool(vertx, address, () -> connectOptions(address));
+    private final SocketClosingDriver driver = new SocketClosingDriver();
+    private final int connectMillis;
+    private final Pool pool;
+
+    private MysqlClient(Vertx vertx, MysqlAddress address, Supplier<MySQLConnectOptions> options) {
+        connectMillis = (int) connectLimit(address.timeout()).toMillis();
+        pool = driver.createPool(
+                vertx,
+                () -> Future.succeededFuture().map(now -> options.get()),
+                new PoolOptions()
+                        .setMaxSize(1)
+                        // Later than our own limit: a pool never finishes closing after its timeout has fired.
+                        .setConnectionTimeout(2 * connectMillis)
+                        .setConnectionTimeoutUnit(TimeUnit.MILLISECONDS),
+                new NetClientOptions().setTcpKeepAlive(true).setTcpNoDelay(true).setConnectTimeout(connectMillis),
+                null);
     }
 
-    private static Pool pool(Vertx vertx, MysqlAddress address, Supplier<MySQLConnectOptions> options) {
-        return MySQLBuilder.pool()
-                .with(new PoolOptions()
-                        .setMaxSize(1)
-                        // Not before we give up: a pool that is closed after its own time ran out never ends to close.
-                        .setConnectionTimeout((int)
-                                connectLimit(address.timeout()).multipliedBy(2).toMillis())
-                        .setConnectionTimeoutUnit(TimeUnit.MILLISECONDS))
-                .connectingTo(() -> Future.succeededFuture().map(now -> options.get()))
-                .with(new NetClientOptions()
-                        .setTcpKeepAlive(true)
-                        .setTcpNoDelay(true)
-                        .setConnectTimeout((int) connectLimit(address.timeout()).toMillis()))
-                .using(vertx)
-                .build();
+    static MysqlClient of(Vertx vertx, MysqlAddress address) {
+        return new MysqlClient(vertx, address, () -> connectOptions(address));
     }
 
     /**
      * For a login to an unencrypted address that uses TLS if the server offers it. The server is not verified, just as
      * it is not when an unencrypted login fetches its public key.
      */
-    static Pool poolPreferringTls(Vertx vertx, MysqlAddress address) {
-        return pool(
+    static MysqlClient preferringTls(Vertx vertx, MysqlAddress address) {
+        return new MysqlClient(
                 vertx,
                 address,
                 () -> new TlsOnAnyTransport(connectOptions(address))
                         .setSslMode(SslMode.PREFERRED)
                         .setSslOptions(new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("")));
+    }
+
+    Future<SqlConnection> logIn() {
+        return pool.getConnection().timeout(connectMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Never fails, and may be repeated. */
+    Future<Void> close() {
+        return pool.close()
+                .timeout(LOGOUT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .transform(logout -> driver.closeSockets())
+                .otherwiseEmpty();
+    }
+
+    /** Closing a pool waits for its pending handshake or statement. Only the connection factory closes the socket. */
+    private static final class SocketClosingDriver extends MySQLDriver {
+        private @Nullable ConnectionFactory<MySQLConnectOptions> factory;
+
+        @Override
+        public ConnectionFactory<MySQLConnectOptions> createConnectionFactory(Vertx vertx, NetClientOptions options) {
+            factory = super.createConnectionFactory(vertx, options);
+            return factory;
+        }
+
+        Future<Void> closeSockets() {
+            return Objects.requireNonNull(factory).close();
+        }
     }
 
     /** The client switches TLS off on a Unix socket, although the server supports it there. */
@@ -87,10 +117,6 @@ final class MysqlClient {
         public SocketAddress getSocketAddress() {
             return server;
         }
-    }
-
-    static void close(Pool pool) {
-        pool.close().onFailure(cause -> LOG.debug("closing a MySQL session failed", cause));
     }
 
     private static MySQLConnectOptions connectOptions(MysqlAddress address) {

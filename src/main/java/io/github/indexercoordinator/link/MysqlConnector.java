@@ -3,7 +3,6 @@ package io.github.indexercoordinator.link;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.ClosedConnectionException;
-import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.SqlConnection;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Opens the successive sessions of one link, each with server-side time limits. Used on the link's context only. */
 final class MysqlConnector {
+    private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
     private static final String ACCESS_DENIED = "1045";
 
     /** Several health checks long. The server then drops a session whose client has vanished. */
@@ -21,6 +21,7 @@ final class MysqlConnector {
     private final Duration statementLimit;
     private final AbandonedStatements abandoned;
     private boolean triedPasswordCache;
+    private volatile Future<Void> closing = Future.succeededFuture();
 
     /** @param statementLimit how long the server may work on one statement */
     MysqlConnector(Vertx vertx, MysqlAddress address, Duration statementLimit) {
@@ -32,45 +33,52 @@ final class MysqlConnector {
 
     /** The session's future fails with a {@link LinkFailure}. */
     Link.Opening<MysqlSession> open() {
-        Pool pool = MysqlClient.pool(vertx, address);
-        Future<MysqlSession> session = logIn(pool)
-                .recover(cause -> retryWithCachedPassword(pool, cause))
+        MysqlClient client = MysqlClient.of(vertx, address);
+        Future<MysqlSession> session = client.logIn()
+                .recover(cause -> retryWithCachedPassword(client, cause))
                 .map(connection -> {
                     triedPasswordCache = false;
-                    return new MysqlSession(vertx, address, pool, connection, abandoned.tag());
+                    return new MysqlSession(vertx, address, () -> close(client), connection, abandoned.tag());
                 })
                 .recover(cause -> {
-                    MysqlClient.close(pool);
+                    close(client);
                     return Future.failedFuture(loginFailure(cause));
                 });
-        return new Link.Opening<>(session, () -> MysqlClient.close(pool))
+        return new Link.Opening<>(session, () -> close(client))
                 .greeted(this::setLimits, MysqlErrors::of)
                 .greeted(abandoned::kill, MysqlErrors::of);
     }
 
-    private Future<SqlConnection> logIn(Pool pool) {
-        return pool.getConnection()
-                .timeout(ConnectionSettings.connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS);
+    private void close(MysqlClient client) {
+        Future<Void> closed = client.close()
+                .timeout(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .otherwiseEmpty();
+        closing = closing.compose(earlier -> closed);
+    }
+
+    /** Completes when the sessions being closed are gone. Stopping Vert.x earlier makes Netty log errors. Any thread. */
+    Future<Void> closed() {
+        return closing;
     }
 
     /**
      * The client gets the first caching_sha2_password login wrong on a Unix socket, and on a server with a different
      * default plugin. One login over TLS fills the server's password cache, after which the configured login works.
      */
-    private Future<SqlConnection> retryWithCachedPassword(Pool pool, Throwable cause) {
+    private Future<SqlConnection> retryWithCachedPassword(MysqlClient client, Throwable cause) {
         if (triedPasswordCache
                 || address.encrypted()
                 || !MysqlErrors.of(cause).code().equals(ACCESS_DENIED)) {
             return Future.failedFuture(cause);
         }
         triedPasswordCache = true;
-        Pool temporary = MysqlClient.poolPreferringTls(vertx, address);
-        return logIn(temporary).transform(login -> {
-            MysqlClient.close(temporary);
+        MysqlClient temporary = MysqlClient.preferringTls(vertx, address);
+        return temporary.logIn().transform(login -> {
+            close(temporary);
             if (login.cause() instanceof TimeoutException) {
                 triedPasswordCache = false;
             }
-            return login.succeeded() ? logIn(pool) : Future.failedFuture(cause);
+            return login.succeeded() ? client.logIn() : Future.failedFuture(cause);
         });
     }
 

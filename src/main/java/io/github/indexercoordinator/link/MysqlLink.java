@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
 public final class MysqlLink {
     private final Link<MysqlSession> link;
     private final MysqlAddress address;
+    private final MysqlConnector connector;
 
     /**
      * Opens the session, and keeps it open until {@link #close()}.
@@ -52,7 +53,7 @@ public final class MysqlLink {
             Function<MysqlSession, Future<Void>> greeting,
             HealthCheck<MysqlSession> health) {
         this.address = address;
-        MysqlConnector connector = new MysqlConnector(vertx, address, statementLimit);
+        connector = new MysqlConnector(vertx, address, statementLimit);
         Link.Server<MysqlSession> server = new Link.Server<>(
                 address.title(),
                 address.name(),
@@ -101,6 +102,6 @@ public final class MysqlLink {
 
     /** Closes the session and fails what is on its way. Completes when that is done; never fails; may be repeated. */
     public Future<Void> close() {
-        return link.close();
+        return link.close().compose(shut -> connector.closed());
     }
 }

@@ -3,7 +3,6 @@ package io.github.indexercoordinator.link;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.ClosedConnectionException;
-import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import io.vertx.sqlclient.SqlConnection;
@@ -27,7 +26,7 @@ public final class MysqlSession extends Link.Session {
     private static final Logger LOG = LoggerFactory.getLogger(MysqlSession.class);
 
     private final MysqlAddress address;
-    private final Pool pool;
+    private final Runnable disconnect;
     private final SqlConnection connection;
     private final String tag;
     private final OperationQueue operations;
@@ -36,9 +35,9 @@ public final class MysqlSession extends Link.Session {
     public record Statement(String sql, Tuple values) {}
 
     /** @param tag the comment in front of every statement */
-    MysqlSession(Vertx vertx, MysqlAddress address, Pool pool, SqlConnection connection, String tag) {
+    MysqlSession(Vertx vertx, MysqlAddress address, Runnable disconnect, SqlConnection connection, String tag) {
         this.address = address;
-        this.pool = pool;
+        this.disconnect = disconnect;
         this.connection = connection;
         this.tag = tag;
         operations = new OperationQueue(vertx, address.timeout(), noResponse());
@@ -126,6 +125,6 @@ public final class MysqlSession extends Link.Session {
     @Override
     void close(LinkFailure cause) {
         operations.failWaiting(cause.beforeSending());
-        MysqlClient.close(pool);
+        disconnect.run();
     }
 }

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +22,9 @@ public final class LogSetup {
     /** Tells with a stack trace of each connection that is given up while it is being opened; who opens it hears it as well. */
     private static final String OPENING = "io.vertx.redis.client.impl.RedisConnectionManager";
 
-    /** Warns on a host without a MAC address, which Netty only wants for naming its channels. */
-    private static final String MAC_ADDRESS = "io.netty.util.internal.MacAddressUtil";
+    /** These warn on a host without a MAC address or network interfaces, which is harmless. */
+    private static final List<String> INTERFACE_PROBES =
+            List.of("io.netty.util.internal.MacAddressUtil", "io.netty.util.NetUtilInitializations");
 
     private LogSetup() {}
 
@@ -48,7 +50,7 @@ public final class LogSetup {
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
         // A command says by itself that a store does not respond, and does not try for ever.
         context.getLogger(CONNECTIONS).setLevel(Level.ERROR);
-        context.getLogger(MAC_ADDRESS).setLevel(Level.ERROR);
+        INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
         context.getLogger(OPENING).setLevel(Level.OFF);
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
     }
@@ -67,7 +69,7 @@ public final class LogSetup {
             context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
             setLevel(level);
             context.getLogger(OPENING).setLevel(Level.OFF);
-            context.getLogger(MAC_ADDRESS).setLevel(Level.ERROR);
+            INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
             // Vert.x shows one gauge of its pools twice, of which Micrometer warns at each start.
             context.getLogger("io.micrometer").setLevel(Level.ERROR);
             // Netty warns here of each request that a client sends too far ahead: whoever sends thousands would fill

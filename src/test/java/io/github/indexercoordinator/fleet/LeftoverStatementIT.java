@@ -86,7 +86,8 @@ final class LeftoverStatementIT {
         Future<Void> stopping = node.undeploy();
         eventually(
                 "the lease has run out",
-                () -> mysql.tell("SELECT expires_at <= UNIX_TIMESTAMP(NOW(6)) * 1000000 FROM indexer_lock")
+                () -> mysql.tell("SELECT expires_at <= UNIX_TIMESTAMP(NOW(6)) * 1000000 FROM indexer_lock"
+                                + " WHERE name = 'indexer_lock:price'")
                         .equals("1"));
         assertEquals("interrupted", node.events().first("released", "price").getString("outcome"));
         assertTrue(mysql.runs(WORK), "it ended by itself, and shows nothing");
