@@ -16,7 +16,7 @@
 #
 # Control lines, moments in centiseconds of the boot clock (without /proc: of the wall clock):
 #   until STOP KILL   TERM at STOP, nothing alive after KILL; the first one is awaited before anything starts; STOP 0: stop now
-#   signal NAME       to the command's process group
+#   signal NAME       to the command's process group; once the command has exited, it ends the wait for its children
 #   proceed           the reply to "lingering": kill the child processes now; assumed after 2 seconds
 # A line of any other form is skipped: the moments known stay in force. The end of the input means: stop now.
 # Words: "refused" (the first line had passed, nothing was started), or "started PID", and then, only when nothing of the run is
@@ -25,7 +25,7 @@
 
 unset INDEXER_GUARD
 g_run=$1 g_grace=$2 g_cgroup=$3 g_fifos=$4 g_part='' g_over='' g_ends=0 g_tick=1 g_now=0 g_stop=0 g_kill=0 g_child=''
-g_warned='' g_code=''
+g_warned='' g_code='' g_signal=''
 shift 4
 
 # A terminal's stop and hang-up, or a reader that went away, must not end or hold the one who has to end the command.
@@ -62,7 +62,7 @@ g_take() { # obeys one control line
     case "$#$1" in
         3until) case $2$3 in *[!0-9]*) ;; *) g_stop=$2 g_kill=$3 ;; esac ;;
         1proceed) g_patience=0 ;;
-        2signal) kill -s "$2" -- "-$g_child" ;;
+        2signal) if g_running; then kill -s "$2" -- "-$g_child"; else g_signal=$2; fi ;;
     esac
 }
 
@@ -171,6 +171,14 @@ g_end() {
 g_leftovers() { # the command has exited but its children have not: waits for them until $g_patience, within the lease
     if [ -n "$g_over$g_how" ] || [ "$g_now" -ge "$g_stop" ] || [ "$g_now" -ge "$g_kill" ]; then
         [ -n "$g_how" ] || g_how=' ended children'
+        g_ask
+    elif [ -n "$g_signal" ]; then
+        g_how=' children'
+        case $g_code-$g_signal in # interrupted work is not a success
+            0-HUP) g_code=129 ;;
+            0-INT) g_code=130 ;;
+            0-*) g_code=143 ;;
+        esac
         g_ask
     elif [ "$g_now" -ge "$g_patience" ] && [ -n "$g_warned" ]; then
         g_how=' children'

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +34,17 @@ final class GuardChildrenIT {
                 new GuardedShell().waitForChildren(Duration.ofMillis(300)).sh("setsid sleep 600 & exit 3");
         assertThat(shell.ending()).isEqualTo(new Ending(3, true, /* killedChildren= */ true));
         assertThat(shell.process().aboutToKillChildren().succeeded()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HUP, 129", "INT, 130", "TERM, 143"})
+    void signalEndsTheWaitAndFailsTheCommand(String signal, int exitCode) throws Exception {
+        GuardedShell shell = new GuardedShell()
+                .waitForChildren(LONG)
+                .sh(AFTER_PARENT.formatted("echo alone; sleep 600"))
+                .awaitLine("alone");
+        shell.process().signal(signal);
+        assertThat(shell.ending()).isEqualTo(new Ending(exitCode, true, /* killedChildren= */ true));
     }
 
     @ParameterizedTest
