@@ -50,6 +50,7 @@ public final class NodeProcess {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
                 "-Xmx128m",
                 // What a killed node leaves there goes with the folder.
                 "-Djava.io.tmpdir=" + folder,
