@@ -22,7 +22,7 @@ final class StoreDownRule implements HealthRule {
                 Problem problem = fleet.canLock()
                         ? problem(store, Problem.Severity.WARNING, " is down, and jobs run without it")
                         : problem(store, Problem.Severity.CRITICAL, " is down, so no job can start");
-                findings.report(problem.withQuiet(isUnconfirmed(store, fleet.at())));
+                findings.report(problem.withQuiet(fleet.observer().isPresent() && isUnconfirmed(store, fleet.at())));
             }
         }
     }
@@ -33,10 +33,11 @@ final class StoreDownRule implements HealthRule {
                 .withQuiet(isUnconfirmed(store, now));
     }
 
+    /** A node's first probe has no start time, and may fail only because the node is still connecting. */
     private static boolean isUnconfirmed(StoreStatus store, Instant now) {
         return store.since()
-                .filter(since -> now.isBefore(since.plus(CONFIRMATION)))
-                .isPresent();
+                .map(since -> now.isBefore(since.plus(CONFIRMATION)))
+                .orElse(true);
     }
 
     private static Problem problem(StoreStatus store, Problem.Severity severity, String effect) {

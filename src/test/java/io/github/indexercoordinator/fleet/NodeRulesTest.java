@@ -8,8 +8,11 @@ import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +86,15 @@ final class NodeRulesTest {
         assertThat(published.toBuffer().length()).isLessThan(SharedRecords.MAX_VALUE_BYTES);
         assertThat(NodeReport.fromJson(new JsonFields(published)).unknownKinds())
                 .containsExactly("stuck");
+    }
+
+    @Test
+    void storeOutageIsQuietUntilALaterProbeConfirmsIt() {
+        Instant now = SnapshotBuilder.NOW;
+        assertThat(Stream.of(Optional.<Instant>empty(), Optional.of(now), Optional.of(now.minusSeconds(3)))
+                        .map(since -> new StoreStatus("mysql", false, since, Optional.of("connecting")))
+                        .map(store -> StoreDownRule.seenFrom("web1", store, now).quiet()))
+                .containsExactly(true, true, false);
     }
 
     @Test
