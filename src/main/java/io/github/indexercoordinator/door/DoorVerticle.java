@@ -18,7 +18,6 @@ import io.github.indexercoordinator.trigger.KnownIndexers;
 import io.github.indexercoordinator.trigger.ParsedTriggers;
 import io.github.indexercoordinator.trigger.TriggerIntake;
 import io.github.indexercoordinator.trigger.TriggerParser;
-import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.netty.channel.ChannelException;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.vertx.core.Context;
@@ -37,12 +36,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import jdk.net.ExtendedSocketOptions;
@@ -217,12 +214,9 @@ public final class DoorVerticle extends VerticleBase {
     /**
      * Asks for runs; completes with a decision for each.
      *
-     * @param slot all who ask within the same one get one run; zero: this is a request of its own
+     * @param id triggers with the same id get one run
      */
-    Future<List<JsonObject>> trigger(List<String> names, Duration slot) {
-        String id = slot.isZero()
-                ? UUID.randomUUID().toString()
-                : new TriggerSlot(slot).id(InstantSource.system().instant());
+    Future<List<JsonObject>> trigger(List<String> names, String id) {
         List<String> meant =
                 names.stream().map(this::indexer).map(IndexerSettings::id).toList();
         ParsedTriggers triggers = parser.parse(

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.run.Exec.Result;
 import io.github.indexercoordinator.trigger.TriggerDecisions;
+import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -13,8 +14,10 @@ import io.vertx.core.parsetools.RecordParser;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One program that is connected: each line it sends is answered by one, in their order. Used from the door's context. */
@@ -199,11 +202,21 @@ final class Visitor {
     }
 
     private Future<String> trigger(List<String> words) {
-        Duration slot = Duration.ofSeconds(Long.parseLong(words.get(0)));
-        return door.trigger(names(words), slot).map(decisions -> {
+        return door.trigger(names(words), triggerId(words.get(0))).map(decisions -> {
             boolean heard = decisions.stream().allMatch(TriggerDecisions::confirms);
             return (heard ? OK : NO) + " " + new JsonArray(decisions).encode();
         });
+    }
+
+    /** From {@code id=ID}, or from the length of a slot in seconds, where 0 means no slot. */
+    private static String triggerId(String word) {
+        if (word.startsWith("id=")) {
+            return word.substring("id=".length());
+        }
+        Duration slot = Duration.ofSeconds(Long.parseLong(word));
+        return slot.isZero()
+                ? UUID.randomUUID().toString()
+                : new TriggerSlot(slot).id(InstantSource.system().instant());
     }
 
     /** Behind a number. */

@@ -13,6 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +50,7 @@ final class SocketClientIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            trigger -q a   | no [{"event":"skipped","reason":"unavailable"}]       | 69 | lock store is unavailable
+            trigger -q a   | no [{"event":"skipped","reason":"unavailable"}]       | 78 | no java
             trigger -q a   | ok [{"event":"skipped","reason":"given-up"}]          | 1  | given up
             trigger -q a   | no [{"event":"trigger-rejected","error":"too many"}]  | 64 | rejected it: too many
             trigger -q a   | no [{"event":"skipped","reason":"draining"}]          | 78 | no java
@@ -78,6 +79,21 @@ final class SocketClientIT {
                 .isEqualTo(new Call("trigger 600 a b", 0, ""));
     }
 
+    @Test
+    void fallbackReusesTheTriggerId() throws Exception {
+        Path java = Files.createDirectories(installed("bin")).resolve("java");
+        Files.setPosixFilePermissions(
+                Files.writeString(java, "#!/bin/sh\necho \"$@\""), PosixFilePermissions.fromString("rwx------"));
+        Call call = call(
+                "door.socket: %s", "trigger -q --slot a b", "no [{\"triggerId\":\"t-1\",\"reason\":\"unavailable\"}]");
+        assertThat(call.output()).endsWith(" trigger -q --id=t-1 a b\n");
+
+        Files.delete(installed("socket"));
+        Call unanswered = call("door.socket: %s", "trigger -q a", "");
+        assertThat(unanswered.request()).startsWith("trigger id=");
+        assertThat(unanswered.output()).endsWith(unanswered.request().replace("id=", "-q --id=") + "\n");
+    }
+
     private Call call(String configuration, String arguments, String reply) throws Exception {
         Files.writeString(installed("conf/coordinator.yaml"), configuration.formatted(installed("socket")));
         try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -97,7 +113,8 @@ final class SocketClientIT {
                 new ArrayList<>(List.of("bash", installed("launcher").toString()));
         command.addAll(List.of(arguments.split(" ")));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", "/none");
+        builder.environment().put("JAVA_HOME", installed("").toString());
+        builder.environment().put("XDG_CACHE_HOME", "/dev/null");
         builder.environment().put("LANG", "xx_XX.UTF-8");
         return builder.start();
     }
