@@ -29,11 +29,11 @@ final class OperateFallbackIT extends TwoStores {
         Spoken paused = site.type("pause customer");
         assertEquals(ExitCode.DONE.value(), paused.exitCode());
         assertEquals("customer: paused for 1 h\n", paused.out());
-        assertTrue(paused.err().startsWith("redis does not respond ("), paused.err());
+        assertTrue(paused.err().startsWith("redis is unavailable ("), paused.err());
         assertTrue(pausedInMysql());
         Spoken resumed = site.type("resume customer");
         assertEquals("customer: resumed\n", resumed.out());
-        assertTrue(resumed.err().startsWith("redis does not respond ("), resumed.err());
+        assertTrue(resumed.err().startsWith("redis is unavailable ("), resumed.err());
         assertFalse(pausedInMysql());
     }
 
@@ -58,7 +58,7 @@ final class OperateFallbackIT extends TwoStores {
         Spoken spoken = site.type("release customer --force");
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         assertTrue(spoken.out().contains("revoked: web2 stops the run"), spoken.out());
-        assertTrue(spoken.err().startsWith("redis does not respond ("), spoken.err());
+        assertTrue(spoken.err().startsWith("redis is unavailable ("), spoken.err());
         assertTrue(inMysql("customer").startsWith("revoked:"), inMysql("customer"));
         assertTrue(site.type("release customer --force --now").out().endsWith("deleted: customer is free\n"));
         assertEquals("", inMysql("customer"));
