@@ -102,6 +102,24 @@ final class ExecDifferentialIT extends DoorSite {
         assertThat(guard.output()).contains("/my tmp/indexer-guard");
     }
 
+    @Test
+    void launcherLeavesNoChildProcessInsideARun() throws Exception {
+        configure(List.of(new Generated("job0", List.of("true"), "")));
+        Observed nested =
+                run("./indexer-coordinator exec job0 -- env XDG_CACHE_HOME=\"$PWD/my tmp\" ./indexer-coordinator -V");
+        assertThat(nested.output()).startsWith("indexer-coordinator ").hasLineCount(1);
+        assertThat(folder.resolve("my tmp")).isEmptyDirectory();
+    }
+
+    @Test
+    void interpreterSettingsMeantForTheCommandDoNotBreakExec() throws Exception {
+        configure(List.of(new Generated("job0", List.of("true"), "")));
+        Observed observed = run("PERL5OPT=-MNot::Installed JAVA_TOOL_OPTIONS=-Dfile.encoding=ISO-8859-1"
+                + " ./indexer-coordinator exec job0 -- sh -c 'echo Köln $PERL5OPT'");
+        assertThat(observed.output()).endsWith("Köln -MNot::Installed\n");
+        assertThat(observed.exitCode()).isZero();
+    }
+
     private static Generated generate(String job, Random random) {
         List<String> arguments = new ArrayList<>(FRAGMENTS);
         Stream.generate(() -> word(random)).limit(20).forEach(arguments::add);
