@@ -92,7 +92,12 @@ public final class MysqlLink {
 
     /** Runs an operation of several statements on the link's context. No other operation runs between them. */
     public <T> Future<T> use(Function<MysqlSession, Future<T>> operation) {
-        return link.use(session -> session.enqueue(operation));
+        return link.use(session -> session.operations().submit(() -> operation.apply(session)));
+    }
+
+    /** The same, ahead of the operations that are waiting in {@link #use}. */
+    public <T> Future<T> useUrgently(Function<MysqlSession, Future<T>> operation) {
+        return link.use(session -> session.operations().submitUrgent(() -> operation.apply(session)));
     }
 
     /** Reports a failed operation. The link reconnects if the thorough health check fails too. */

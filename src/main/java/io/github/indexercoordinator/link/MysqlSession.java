@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,9 +57,8 @@ public final class MysqlSession extends Link.Session {
                 List.of(super.checkInterval(), address.idleLimit().dividedBy(3)));
     }
 
-    /** Runs an operation after all earlier ones have finished. */
-    <T> Future<T> enqueue(Function<MysqlSession, Future<T>> operation) {
-        return operations.submit(() -> operation.apply(this));
+    OperationQueue operations() {
+        return operations;
     }
 
     /** Sends one statement without values. */

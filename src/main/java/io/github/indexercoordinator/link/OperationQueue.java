@@ -7,16 +7,18 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs asynchronous operations one at a time, in order. An operation that times out while waiting is never started,
- * so an overloaded connection sheds load instead of falling further behind. Used on one context only.
+ * Runs asynchronous operations one at a time, urgent ones first. An operation that has waited for most of its timeout
+ * is never started. Under overload, each would otherwise start just in time to fail. Used on one context only.
  */
 final class OperationQueue {
     private final Vertx vertx;
     private final Duration timeout;
     private final String timeoutMessage;
-    private final Deque<Operation<?>> waiting = new ArrayDeque<>();
+    private final Deque<Operation<?>> urgent = new ArrayDeque<>();
+    private final Deque<Operation<?>> normal = new ArrayDeque<>();
     private boolean busy;
 
     private record Operation<T>(Supplier<Future<T>> work, Promise<T> result) {
@@ -36,32 +38,49 @@ final class OperationQueue {
     }
 
     <T> Future<T> submit(Supplier<Future<T>> work) {
-        Operation<T> operation = new Operation<>(work, Promise.promise());
-        long timer = vertx.setTimer(timeout.toMillis(), due -> expire(operation));
-        waiting.addLast(operation);
-        if (!busy) {
-            startNext();
-        }
-        return operation.result().future().onComplete(done -> vertx.cancelTimer(timer));
+        return add(normal, work);
+    }
+
+    <T> Future<T> submitUrgent(Supplier<Future<T>> work) {
+        return add(urgent, work);
     }
 
     /** Fails the operations that have not started. */
     void failWaiting(LinkFailure cause) {
-        while (!waiting.isEmpty()) {
-            waiting.removeFirst().result().tryFail(cause);
+        for (Operation<?> next = poll(); next != null; next = poll()) {
+            next.result().tryFail(cause);
         }
     }
 
-    private void expire(Operation<?> operation) {
-        boolean started = !waiting.remove(operation);
-        operation.result().tryFail(started ? LinkFailure.unknown(timeoutMessage) : LinkFailure.notSent(timeoutMessage));
+    private <T> Future<T> add(Deque<Operation<?>> queue, Supplier<Future<T>> work) {
+        Operation<T> operation = new Operation<>(work, Promise.promise());
+        long startLimit = vertx.setTimer(Math.max(1, timeout.toMillis() * 3 / 4), due -> {
+            if (queue.remove(operation)) {
+                operation.result().tryFail(LinkFailure.notSent(timeoutMessage));
+            }
+        });
+        long endLimit = vertx.setTimer(
+                timeout.toMillis(), due -> operation.result().tryFail(LinkFailure.unknown(timeoutMessage)));
+        queue.addLast(operation);
+        if (!busy) {
+            startNext();
+        }
+        return operation.result().future().onComplete(done -> {
+            vertx.cancelTimer(startLimit);
+            vertx.cancelTimer(endLimit);
+        });
+    }
+
+    private @Nullable Operation<?> poll() {
+        return urgent.isEmpty() ? normal.pollFirst() : urgent.pollFirst();
     }
 
     private void startNext() {
-        busy = !waiting.isEmpty();
-        if (busy) {
+        Operation<?> next = poll();
+        busy = next != null;
+        if (next != null) {
             // Without the hop, many operations that complete immediately would overflow the stack.
-            waiting.removeFirst().start().onComplete(done -> vertx.runOnContext(hop -> startNext()));
+            next.start().onComplete(done -> vertx.runOnContext(hop -> startNext()));
         }
     }
 }

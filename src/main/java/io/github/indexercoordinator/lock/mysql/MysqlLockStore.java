@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -104,7 +105,9 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<View> writeUntil(Write write, long deadline) {
-        return writes.use(session -> apply(session, write))
+        Function<MysqlSession, Future<View>> operation = session -> apply(session, write);
+        boolean renewal = write.holds() && write.next().equals(write.seen());
+        return (renewal ? writes.useUrgently(operation) : writes.use(operation))
                 .recover(cause -> cause instanceof LinkFailure failure
                                 && CONTENTION.contains(failure.code())
                                 && System.nanoTime() < deadline
