@@ -27,9 +27,13 @@ public record FleetSnapshot(
         Optional<NodeReport> observer) {
     /** Whether enough stores are up for a job to start. */
     public boolean canLock() {
+        return hasQuorum() && stores.stream().filter(StoreStatus::required).allMatch(StoreStatus::isUp);
+    }
+
+    /** Whether enough stores are up for nodes to share records. */
+    boolean hasQuorum() {
         int quorum = configuration.redis().topology() == RedisSettings.Topology.REDLOCK ? stores.size() / 2 + 1 : 1;
-        return stores.stream().filter(StoreStatus::isUp).count() >= quorum
-                && stores.stream().filter(StoreStatus::required).allMatch(StoreStatus::isUp);
+        return stores.stream().filter(StoreStatus::isUp).count() >= quorum;
     }
 
     /** Whether no store answered at all. */

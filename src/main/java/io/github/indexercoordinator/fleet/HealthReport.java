@@ -10,10 +10,10 @@ import java.util.Set;
  * @param problems the most severe first
  * @param unknownKinds kinds that could not be evaluated for any subject
  * @param unknown single problems that could not be evaluated
- * @param allStoresDown whether the observer can use no lock store
+ * @param quorumLost whether the observer can use no lock store, or only a minority of the Redlock servers
  */
 public record HealthReport(
-        Instant at, List<Problem> problems, Set<String> unknownKinds, Set<Problem.Key> unknown, boolean allStoresDown) {
+        Instant at, List<Problem> problems, Set<String> unknownKinds, Set<Problem.Key> unknown, boolean quorumLost) {
     /** Whether the data to evaluate this problem is missing. Its absence from the list then proves nothing. */
     public boolean isUnknown(Problem.Key key) {
         return unknownKinds.contains(key.kind()) || unknown.contains(key);

@@ -58,7 +58,7 @@ public final class HealthRules {
                         .toList(),
                 Set.copyOf(results.unknownKinds),
                 Set.copyOf(results.unknown),
-                fleet.stores().stream().noneMatch(StoreStatus::isUp));
+                !fleet.hasQuorum());
     }
 
     /** While configurations differ, the reader cannot judge the jobs that only other nodes have. */

@@ -24,7 +24,7 @@ final class TargetNotifier {
     private final String node;
     private final InstantSource clock;
 
-    /** Without any store no sender can be elected, so every node reports that outage itself. */
+    /** Without a quorum of stores no sender can be elected, so every node reports that outage itself. */
     private final Incidents outage = new Incidents();
 
     private Instant electedAt = Instant.EPOCH;
@@ -42,9 +42,8 @@ final class TargetNotifier {
     /** Takes the latest report into account, and sends what is due unless a delivery is still in progress. */
     void update(HealthReport report, NotifySettings settings) {
         Instant now = clock.instant();
-        outage.observe(
-                report, problem -> report.allStoresDown() && problem.kind().equals("store-down"), now);
-        if (sender && !report.allStoresDown()) {
+        outage.observe(report, problem -> report.quorumLost() && problem.kind().equals("store-down"), now);
+        if (sender && !report.quorumLost()) {
             store.incidents()
                     .observe(
                             report,
@@ -53,7 +52,7 @@ final class TargetNotifier {
         }
         if (cycle.isComplete()) {
             cycle = sendNext(outage, settings)
-                    .compose(sent -> report.allStoresDown() ? Future.<Void>succeededFuture() : sendForFleet(settings))
+                    .compose(sent -> report.quorumLost() ? Future.<Void>succeededFuture() : sendForFleet(settings))
                     .onFailure(cause -> LOG.debug("the notification state is unavailable", cause));
         }
     }

@@ -82,7 +82,7 @@ final class JobRulesTest {
         SnapshotBuilder fleet = overdue();
         fleet.storeError = Optional.of("connection refused");
         assertThat(fleet.problems()).isEqualTo("store-down redis");
-        assertThat(fleet.report().allStoresDown()).isTrue();
+        assertThat(fleet.report().quorumLost()).isTrue();
         assertThat(List.of(
                         new Problem.Key("overdue", "price"),
                         new Problem.Key("hung", "price"),
