@@ -408,7 +408,15 @@ final class Node implements Readiness, StoreHealth.Listener {
                 .map(any -> new RedisJournal(
                         () -> servers.redis().orElse(any),
                         Servers.eventNames(configuration),
+                        this::indexCronJob,
                         configuration.history().maxLength()));
+    }
+
+    private Optional<String> indexCronJob() {
+        return live.jobs().values().stream()
+                .filter(IndexerSettings::updatesViews)
+                .map(IndexerSettings::id)
+                .findFirst();
     }
 
     private History history() {

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.RedisCluster;
+import io.github.indexercoordinator.testing.RedisGroup;
+import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
@@ -18,11 +22,13 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,10 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** A subscriber of {@code /api/events} resumes on any node, and is told when it has missed events. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class EventResumeIT {
-    /** Alternates between the two streams, so that many events of both share a millisecond. */
+    /** Rotates through the streams, so that many of their events share a millisecond. */
     private static final String APPEND = """
             for n = 1, ARGV[1] do
-              redis.call('XADD', KEYS[n % 2 + 1], '*', 'event', '{"event":"numbered","n":' .. n .. '}')
+              redis.call('XADD', KEYS[n % #KEYS + 1], '*', 'event', '{"event":"numbered","n":' .. n .. '}')
             end""";
 
     @AutoClose
@@ -60,8 +66,49 @@ final class EventResumeIT {
 
     @Test
     void eventsDuringARestartAreReplayedOnceWithTheSameIds() throws Exception {
-        Node first = start("web1", Setup.REDIS);
-        Node other = start("web2", Setup.REDIS);
+        assertReplayAfterRestart(storeSettings(Setup.REDIS));
+    }
+
+    @Test
+    @Tag("slow")
+    void replayWorksOnACluster() throws Exception {
+        try (RedisCluster cluster = new RedisCluster(Duration.ofSeconds(15))) {
+            cluster.start();
+            assertReplayAfterRestart("redis: { topology: cluster, uris: %s }\n".formatted(cluster.uris()));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void replayWorksWithSentinel() throws Exception {
+        try (RedisGroup group = new RedisGroup()) {
+            group.start();
+            assertReplayAfterRestart(
+                    "redis: { topology: sentinel, sentinelMaster: shop, uris: %s }\n".formatted(group.uris()));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void replayWorksWithRedlock() throws Exception {
+        try (RedisProcess first = new RedisProcess().start();
+                RedisProcess second = new RedisProcess().start();
+                RedisProcess third = new RedisProcess().start()) {
+            eventually(
+                    "the servers are older than the TTL",
+                    () -> third.ask("INFO", "server").matches("(?s).*uptime_in_seconds:\\d\\d.*"));
+            assertReplayAfterRestart("""
+                    redis: { topology: redlock, uris: ['%s', '%s', '%s'] }
+                    lock: { ttl: 9s, heartbeat: 1s, killGrace: 1s }
+                    """.formatted(first.uri(), second.uri(), third.uri()));
+        }
+    }
+
+    private void assertReplayAfterRestart(String storeSettings) throws Exception {
+        Node first = start("web1", storeSettings);
+        Node other = start("web2", storeSettings);
+        SharedRecords records = stores.connect(storeSettings).records();
+        eventually("both nodes have joined", () -> answer(records.list("node")).size() == 2);
         Subscriber before = new Subscriber(first, "");
         Subscriber witness = new Subscriber(other, "");
         other.trigger("one");
@@ -70,7 +117,7 @@ final class EventResumeIT {
         other.trigger("two");
         assertThat(witness.names(4)).endsWith("released two");
 
-        Subscriber after = new Subscriber(start("web1", Setup.REDIS), before.lastId);
+        Subscriber after = new Subscriber(start("web1", storeSettings), before.lastId);
         assertThat(after.names(2)).containsExactly("lock-won two", "released two");
         assertThat(after.lastId).isEqualTo(witness.lastId);
         other.trigger("one");
@@ -93,6 +140,20 @@ final class EventResumeIT {
         }
         assertThat(received.stream().sorted().toList())
                 .isEqualTo(IntStream.rangeClosed(1, 3000).boxed().toList());
+    }
+
+    @Test
+    void changelogRunsAreReplayed() throws Exception {
+        Node node = start("web1", Setup.REDIS);
+        String lastId = new Subscriber(node, "").lastId;
+        append(3);
+        node.trigger("one");
+
+        Subscriber subscriber = new Subscriber(node, lastId);
+
+        assertThat(List.of(subscriber.next(), subscriber.next(), subscriber.next()))
+                .extracting(event -> event.getInteger("n"))
+                .containsExactlyInAnyOrder(1, 2, 3);
     }
 
     @Test
@@ -134,18 +195,37 @@ final class EventResumeIT {
     }
 
     private void append(int events) throws Exception {
-        stores.redis().tell("EVAL", APPEND, 2, "indexer:history", "indexer:history:skips", events);
+        stores.redis()
+                .tell(
+                        "EVAL",
+                        APPEND,
+                        3,
+                        "indexer:history",
+                        "indexer:history:skips",
+                        "indexer:history:changelog:views",
+                        events);
     }
 
-    private Node start(String name, Setup setup) throws Exception {
-        String yaml = stores.yaml(setup).replace("redis://", "redis://coordinator:pw@") + """
-                node: %s
-                http: { port: 0, token: not-a-secret }
-                indexers: { report: { command: ['true'], directory: . } }
-                """.formatted(name);
+    private String storeSettings(Setup setup) throws Exception {
+        String yaml = stores.yaml(setup).replace("redis://", "redis://coordinator:pw@");
         if (setup != Setup.MEMORY) {
             assertThat(stores.redisServer().ask(DocumentedRights.read())).isEqualTo("OK");
         }
+        return yaml;
+    }
+
+    private Node start(String name, Setup setup) throws Exception {
+        return start(name, storeSettings(setup));
+    }
+
+    private Node start(String name, String storeSettings) throws Exception {
+        String yaml = storeSettings + """
+                node: %s
+                http: { port: 0, token: not-a-secret }
+                indexers:
+                  report: { command: ['true'], directory: . }
+                  views: { command: [php, update-views.php], directory: . }
+                """.formatted(name);
         Vertx vertx = Vertx.vertx();
         Node node = new Node(vertx, answer(EmbeddedNode.start(vertx, Files.writeString(folder.resolve(name), yaml))));
         nodes.add(node);

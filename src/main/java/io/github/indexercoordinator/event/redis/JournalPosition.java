@@ -2,13 +2,21 @@ package io.github.indexercoordinator.event.redis;
 
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventJournal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 /**
- * A position in the two history streams, packed into one {@link EventId}. Both streams number their entries by the
+ * A position in the history streams, packed into one {@link EventId}. All streams number their entries by the
  * same clock, so a position is a millisecond and each stream's progress within it.
  */
-record JournalPosition(long millis, Progress runs, Progress skips) {
-    private static final long RADIX = 1_000_000;
+record JournalPosition(long millis, List<Progress> streams) {
+    /** Runs, skips and frequent runs, in this order. */
+    private static final int STREAMS = 3;
+
+    private static final long RADIX = 100_000;
+
+    static final JournalPosition START = new JournalPosition(0, Collections.nCopies(STREAMS, Progress.EMPTY));
 
     /**
      * How far one stream has been read.
@@ -32,33 +40,51 @@ record JournalPosition(long millis, Progress runs, Progress skips) {
         long codes = id.count() / EventJournal.IDS_PER_POSITION;
         if (codes < RADIX) {
             // Older nodes, and nodes that cannot reach Redis, issue ids that carry only a time.
-            return new JournalPosition(id.millis(), new Progress(true, 0), Progress.EMPTY);
+            return START.at(id.millis()).with(0, new Progress(true, 0));
         }
-        return new JournalPosition(id.millis(), Progress.decode(codes / RADIX), Progress.decode(codes % RADIX));
+        List<Progress> streams = new ArrayList<>();
+        while (streams.size() < STREAMS) {
+            streams.add(0, Progress.decode(codes % RADIX));
+            codes /= RADIX;
+        }
+        return new JournalPosition(id.millis(), streams);
     }
 
     EventId id() {
-        return new EventId(millis, (runs.code() * RADIX + skips.code()) * EventJournal.IDS_PER_POSITION);
+        long codes = 0;
+        for (Progress stream : streams) {
+            codes = codes * RADIX + stream.code();
+        }
+        return new EventId(millis, codes * EventJournal.IDS_PER_POSITION);
     }
 
     JournalPosition at(long other) {
-        return other == millis
-                ? this
-                : new JournalPosition(other, new Progress(runs.started(), 0), new Progress(skips.started(), 0));
+        if (other == millis) {
+            return this;
+        }
+        return new JournalPosition(
+                other,
+                streams.stream()
+                        .map(stream -> new Progress(stream.started(), 0))
+                        .toList());
     }
 
-    /** A stream entry. */
-    record Entry(EventId id, boolean skip, String text) {}
+    JournalPosition with(int stream, Progress progress) {
+        List<Progress> changed = new ArrayList<>(streams);
+        changed.set(stream, progress);
+        return new JournalPosition(millis, changed);
+    }
+
+    /** An entry, and the index of its stream. */
+    record Entry(EventId id, int stream, String text) {}
 
     boolean hasPassed(Entry entry) {
-        return entry.id().millis() == millis && entry.id().count() < (entry.skip() ? skips : runs).nextSequence();
+        return entry.id().millis() == millis
+                && entry.id().count() < streams.get(entry.stream()).nextSequence();
     }
 
     JournalPosition after(Entry entry) {
-        JournalPosition moved = at(entry.id().millis());
-        Progress read = new Progress(true, entry.id().count() + 1);
-        return entry.skip()
-                ? new JournalPosition(moved.millis, moved.runs, read)
-                : new JournalPosition(moved.millis, read, moved.skips);
+        return at(entry.id().millis())
+                .with(entry.stream(), new Progress(true, entry.id().count() + 1));
     }
 }

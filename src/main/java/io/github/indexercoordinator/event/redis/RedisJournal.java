@@ -3,6 +3,7 @@ package io.github.indexercoordinator.event.redis;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventJournal;
+import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.event.LiveEvent;
 import io.github.indexercoordinator.event.redis.JournalPosition.Entry;
 import io.github.indexercoordinator.event.redis.JournalPosition.Progress;
@@ -23,27 +24,35 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads the history streams of runs and skips as one {@link EventJournal}. It sends one request at a time, so that
+ * Reads the history streams as one {@link EventJournal}. It sends one request at a time, so that
  * subscribers cannot keep Redis from serving heartbeats. Must be used from a single Vert.x context.
  */
 public final class RedisJournal implements EventJournal {
     private static final RedisScript READ = RedisScript.ofResource("/lua/history-after.lua");
     private static final int BATCH = 100;
+    private static final int FIRST_STREAM_IN_REPLY = 3;
     private static final Comparator<Entry> ORDER = Comparator.<Entry>comparingLong(
                     entry -> entry.id().millis())
-            .thenComparing(Entry::skip)
+            .thenComparing(Entry::stream)
             .thenComparing(Entry::id);
 
     private final Supplier<RedisLink> link;
     private final EventNames names;
+    private final Supplier<Optional<String>> frequentJob;
     private final int maxLength;
     private final Map<Optional<EventId>, Future<Batch>> pending = new HashMap<>();
     private Future<?> lastRequest = Future.succeededFuture();
 
-    /** Reads streams that are trimmed to about {@code maxLength} entries. */
-    public RedisJournal(Supplier<RedisLink> link, EventNames names, int maxLength) {
+    /**
+     * Reads streams that are trimmed to about {@code maxLength} entries.
+     *
+     * @param frequentJob the job that has {@link FrequentRuns}, if any
+     */
+    public RedisJournal(
+            Supplier<RedisLink> link, EventNames names, Supplier<Optional<String>> frequentJob, int maxLength) {
         this.link = link;
         this.names = names;
+        this.frequentJob = frequentJob;
         this.maxLength = maxLength;
     }
 
@@ -66,27 +75,29 @@ public final class RedisJournal implements EventJournal {
                 Integer.toString(BATCH),
                 Integer.toString(Limits.EVENT_BYTES),
                 Integer.toString(maxLength));
-        return link.get()
-                .run(READ, List.of(names.stream(), names.skips()), arguments)
-                .map(reply -> {
-                    Response window = Objects.requireNonNull(reply);
-                    Batch batch =
-                            batch(window, position.orElse(new JournalPosition(0, Progress.EMPTY, Progress.EMPTY)));
-                    return position.isPresent() ? batch : new Batch(false, List.of(), batch.end(), false);
-                });
+        List<String> streams = new ArrayList<>(List.of(names.stream(), names.skips()));
+        frequentJob.get().ifPresent(job -> streams.add(FrequentRuns.stream(names.stream(), job)));
+        return link.get().run(READ, streams, arguments).map(reply -> {
+            Response window = Objects.requireNonNull(reply);
+            Batch batch = batch(window, position.orElse(JournalPosition.START));
+            return position.isPresent() ? batch : new Batch(false, List.of(), batch.end(), false);
+        });
     }
 
     private static Batch batch(Response window, JournalPosition requested) {
-        JournalPosition start = requested.at(window.get(0).toLong());
-        StreamWindow runs = StreamWindow.of(window.get(3), /* skips= */ false);
-        StreamWindow skips = StreamWindow.of(window.get(4), /* skips= */ true);
-        List<Entry> entries = new ArrayList<>(runs.entries());
-        entries.addAll(skips.entries());
-        entries.removeIf(start::hasPassed);
+        JournalPosition position = requested.at(window.get(0).toLong());
+        List<Entry> entries = new ArrayList<>();
+        boolean gap = false;
+        for (int index = 0; index < window.size() - FIRST_STREAM_IN_REPLY; index++) {
+            StreamWindow stream = StreamWindow.of(window.get(FIRST_STREAM_IN_REPLY + index), index);
+            Progress progress = position.streams().get(index);
+            gap |= stream.hasGapAfter(progress);
+            position = position.with(index, stream.resume(progress));
+            entries.addAll(stream.entries());
+        }
+        entries.removeIf(position::hasPassed);
         entries.sort(ORDER);
 
-        JournalPosition position =
-                new JournalPosition(start.millis(), runs.resume(start.runs()), skips.resume(start.skips()));
         List<LiveEvent> events = new ArrayList<>();
         for (Entry entry : entries) {
             position = position.after(entry);
@@ -95,15 +106,15 @@ public final class RedisJournal implements EventJournal {
         }
         boolean more = window.get(2).toBoolean();
         EventId end = (more ? position.at(window.get(1).toLong() + 1) : position).id();
-        return new Batch(runs.hasGapAfter(start.runs()) || skips.hasGapAfter(start.skips()), events, end, more);
+        return new Batch(gap, events, end, more);
     }
 
     private record StreamWindow(boolean hasOlder, boolean full, List<Entry> entries) {
-        static StreamWindow of(Response stream, boolean skips) {
+        static StreamWindow of(Response stream, int index) {
             List<Entry> entries = stream.get(2).stream()
                     .map(entry -> new Entry(
                             EventId.read(entry.get(0).toString()).orElseThrow(),
-                            skips,
+                            index,
                             entry.get(1).toString()))
                     .toList();
             return new StreamWindow(stream.get(0).toBoolean(), stream.get(1).toBoolean(), entries);
