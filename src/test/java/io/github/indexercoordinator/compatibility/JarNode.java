@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.compatibility;
 
-import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -48,10 +48,8 @@ final class JarNode implements AutoCloseable {
                 .redirectOutput(Redirect.appendTo(log.toFile()))
                 .start();
         process = started;
-        eventually("the node is ready", () -> {
-            assertThat(started.waitFor(100, TimeUnit.MILLISECONDS))
-                    .as("exited: %s", log())
-                    .isFalse();
+        pollSlowly("the node is ready", () -> {
+            assertThat(started.isAlive()).as("exited: %s", log()).isTrue();
             return log().contains("started") && isReady();
         });
     }
@@ -113,7 +111,7 @@ final class JarNode implements AutoCloseable {
     }
 
     void awaitDone(String job, String id) throws Exception {
-        eventually(
+        pollSlowly(
                 "trigger " + id + " has had its run",
                 () -> get("/api/indexers/" + job + "?triggerId=" + id).getBoolean("done", false));
     }

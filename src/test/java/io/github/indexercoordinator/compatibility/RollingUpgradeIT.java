@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.compatibility;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
@@ -107,7 +108,7 @@ final class RollingUpgradeIT {
             }
             assertThat(accepted).isNotEmpty();
             for (String id : accepted) {
-                eventually("trigger " + id + " has had its run", () -> everyRespondingNodeConfirms(id));
+                pollSlowly("trigger " + id + " has had its run", () -> everyRespondingNodeConfirms(id));
             }
             rounds.incrementAndGet();
         }

@@ -12,15 +12,20 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.migration.MigratingStore;
+import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.testing.MariadbProcess;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data that real nodes of earlier releases stored opens without loss. */
 final class StoredDataIT {
@@ -45,6 +50,27 @@ final class StoredDataIT {
                 .isEqualTo("OK");
         String yaml = stores.yaml(Setup.REDIS).replace("redis://", "redis://coordinator:PASSWORD@");
         assertScenarioState(stores.connect(yaml).operations());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8.0", "8.4"})
+    @Tag("slow")
+    void mysql8MigratesTheTableAndStoresRecordsInIt(String version) throws Exception {
+        try (MariadbProcess server = version.equals("8.0") ? MariadbProcess.mysql80() : MariadbProcess.mysql84();
+                TestStores mysql8 = new TestStores(() -> server)) {
+            server.start();
+            StoredData.restore(Release.FORMAT_1, mysql8, Setup.MYSQL);
+
+            Servers servers = mysql8.connect(mysql8.yaml(Setup.MYSQL));
+
+            assertScenarioState(servers.operations());
+            for (String text : List.of("inserted", "geändert")) {
+                answer(servers.records().put("node", "web1", JsonObject.of("text", text), Duration.ofHours(1)));
+                assertThat(answer(servers.records().list("node")))
+                        .map(record -> record.value().getString("text"))
+                        .containsExactly(text);
+            }
+        }
     }
 
     private static void assertScenarioState(LockOperations jobs) {

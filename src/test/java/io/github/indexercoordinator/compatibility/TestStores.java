@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** An empty Redis and an empty MySQL database for one test, each started on first use. */
@@ -24,6 +25,7 @@ public final class TestStores implements AutoCloseable {
     private final RedisProcess redisServer = new RedisProcess();
     private final String database = "stores" + redisServer.port() + "_" + System.nanoTime();
     private final List<Servers> connections = new ArrayList<>();
+    private final Callable<MariadbProcess> mysqlServer;
     private @Nullable RedisProbe redis;
     private @Nullable MysqlProbe mysql;
 
@@ -43,6 +45,15 @@ public final class TestStores implements AutoCloseable {
         }
     }
 
+    public TestStores() {
+        this(MariadbProcess::shared);
+    }
+
+    /** Uses a running database server, which the caller stops. */
+    TestStores(Callable<MariadbProcess> mysqlServer) {
+        this.mysqlServer = mysqlServer;
+    }
+
     public Vertx vertx() {
         return vertx;
     }
@@ -60,7 +71,7 @@ public final class TestStores implements AutoCloseable {
 
     public MysqlProbe mysql() throws Exception {
         if (mysql == null) {
-            mysql = new MysqlProbe(vertx, MariadbProcess.shared().uri(database));
+            mysql = new MysqlProbe(vertx, mysqlServer.call().uri(database));
         }
         return mysql;
     }
@@ -75,7 +86,7 @@ public final class TestStores implements AutoCloseable {
         if (setup.hasMysql()) {
             mysql().tell("DO 0");
             yaml += "mysql: { uri: '%s', commandTimeout: 5s }\n"
-                    .formatted(MariadbProcess.shared().uri(database));
+                    .formatted(mysqlServer.call().uri(database));
         }
         return yaml;
     }

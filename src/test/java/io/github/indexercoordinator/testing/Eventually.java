@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class Eventually {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Duration LOOK = Duration.ofMillis(5);
+    private static final Duration SLOW_INTERVAL = Duration.ofMillis(150);
 
     private Eventually() {}
 
@@ -30,12 +31,22 @@ public final class Eventually {
      * @throws AssertionError if it has not held within the limit
      */
     public static void eventually(String what, Duration limit, Callable<Boolean> condition) throws Exception {
+        poll(what, limit, LOOK, condition);
+    }
+
+    /** Like {@link #eventually}, for a condition whose evaluation takes CPU time from the processes under test. */
+    public static void pollSlowly(String what, Callable<Boolean> condition) throws Exception {
+        poll(what, LIMIT, SLOW_INTERVAL, condition);
+    }
+
+    private static void poll(String what, Duration limit, Duration interval, Callable<Boolean> condition)
+            throws Exception {
         long end = System.nanoTime() + limit.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("not within " + limit.toSeconds() + " s: " + what);
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(interval.toNanos());
         }
     }
 

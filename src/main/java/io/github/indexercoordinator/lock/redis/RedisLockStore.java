@@ -30,9 +30,9 @@ public final class RedisLockStore implements LockStore {
 
     private static final RedisScript STORE = RedisScript.ofResource("/lua/store.lua");
 
-    /** Longer than a year, so that even a yearly job keeps its last run until it is overdue. */
     private static final RedisScript PROBE = RedisScript.ofResource("/lua/probe.lua");
 
+    /** Longer than a year, so that even a yearly job keeps its last run until it is overdue. */
     private static final Duration KEPT = Duration.ofDays(400);
 
     private static final int LEDGER = 2;
