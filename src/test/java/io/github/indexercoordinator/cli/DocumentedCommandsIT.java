@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.testing.MarkdownPage;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,26 +11,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Types what README and docs tell people to type, in their order, into a shell beside a node at work. By hand only: what changes
- * the host ({@code install}, {@code systemctl}), what needs a second one ({@code ssh}), and what never ends ({@code run}, {@code PSUBSCRIBE}).
+ * Runs the documented commands against a test node. Only single calls of the CLI, {@code redis-cli} and {@code curl}
+ * qualify, so installation steps never run. The last two are stand-ins that reach only the test's servers.
  */
 @Tag("slow")
 final class DocumentedCommandsIT {
-    private static final Pattern COMMAND = Pattern.compile("(?:^|[ /])(?:indexer-coordinator|redis-cli|curl) .*");
-    private static final Pattern BY_HAND = Pattern.compile(
-            "^(?:install|systemctl|ssh|journalctl|ACL) .*|.*PSUBSCRIBE.*|.* run$|.* magento install .*|ts=.*");
-    /** When cron does it, and as whom. */
-    private static final Pattern CRON = Pattern.compile("^(?:[*/0-9]+ +){5}(?:www-data )?");
+    private static final Pattern COMMAND = Pattern.compile("(?:indexer-coordinator|redis-cli|curl) [^;&|<>`(]*");
+    /** Commands that never exit, change a shop, or name their own node or configuration. */
+    private static final Pattern EXCLUDED =
+            Pattern.compile("PSUBSCRIBE|--follow|--node|--config| -c |coordinator (?:run|watch|magento)\\b");
+    /** A prompt, crontab schedule or change of user before a command, or a comment after it. */
+    private static final Pattern DECORATION =
+            Pattern.compile("^ *(?:\\$ |(?:[*/0-9]+ +){5})?(?:sudo -u www-data )?| +# .*");
 
     private static final String SETTINGS = """
             redis: { uris: ["%s"] }
             defaults: { command: ["true"], directory: /tmp }
-            indexers: { product_feed: {}, catalog_product_price: { group: catalog }, catalog_product_attribute: {}, customer_grid: {}, design_config_grid: {}, index_cron: {} }
+            notify: { targets: [{ command: [cat] }] }
+            indexers: { feed: {}, product_feed: {}, catalog_product_price: { group: catalog }, index_cron: {} }
             """;
 
     @Test
@@ -53,25 +56,12 @@ final class DocumentedCommandsIT {
     }
 
     private static List<String> commands() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(Path.of("README.md")));
-        try (Stream<Path> docs = Files.list(Path.of("docs"))) {
-            docs.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-        }
-        List<String> commands = new ArrayList<>();
-        for (Path page : pages) {
-            boolean code = false;
-            for (String line : Files.readAllLines(page)) {
-                if (line.startsWith("```")) {
-                    code = !code;
-                } else if (code
-                        && !line.startsWith("  -> ") // what a command has printed
-                        && COMMAND.matcher(line).find()
-                        && !BY_HAND.matcher(line).matches()) {
-                    commands.add(CRON.matcher(line).replaceFirst("").replaceFirst("^\\$ ", ""));
-                }
-            }
-        }
-        return commands;
+        return MarkdownPage.manual().stream()
+                .flatMap(page -> page.codeLines().stream())
+                .map(line -> DECORATION.matcher(line).replaceAll(""))
+                .filter(COMMAND.asMatchPredicate())
+                .filter(EXCLUDED.asPredicate().negate())
+                .toList();
     }
 
     /** What the commands name and this machine may not have. */
@@ -87,13 +77,12 @@ final class DocumentedCommandsIT {
                 echo "$answer"
                 [[ $answer != -* ]]""".formatted(site.redis().port()));
         program(folder.resolve("curl"), """
-                url=${!#}
+                for url; do [[ $url == http://* ]] && break; done
                 exec 3<>/dev/tcp/127.0.0.1/%d
                 printf 'GET /%%s HTTP/1.0\\r\\nHost: 127.0.0.1\\r\\n\\r\\n' "${url#http://*/}" >&3
                 read -r -t 10 answer <&3
                 echo "$answer"
                 [[ $answer == *' 200 '* ]]""".formatted(site.node("web1").port()));
-        program(folder.resolve("sudo"), "shift 2; exec \"$@\"");
         for (String work : List.of("programs/php", "bin/magento", "switch-and-upgrade")) {
             program(site.folder().resolve(work), "true");
         }
@@ -110,8 +99,7 @@ final class DocumentedCommandsIT {
     }
 
     private static int type(String command, Site site, Path programs, Path said) throws Exception {
-        String here = command.replace("/usr/local/bin/", "").replaceAll("cd /[a-z/]+", "cd '" + site.folder() + "'");
-        ProcessBuilder shell = new ProcessBuilder("bash", "-c", here)
+        ProcessBuilder shell = new ProcessBuilder("bash", "-c", command)
                 .directory(site.folder().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(said.toFile());

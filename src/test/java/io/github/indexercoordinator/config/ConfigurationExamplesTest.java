@@ -1,0 +1,93 @@
+package io.github.indexercoordinator.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.github.indexercoordinator.testing.MarkdownPage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.yaml.snakeyaml.Yaml;
+
+/** Loads every configuration that users are invited to copy. Loading opens no connection. */
+final class ConfigurationExamplesTest {
+    private static final Path PACKAGED = Path.of("src/packaging/coordinator.yaml");
+
+    private final LoadedConfiguration loader;
+
+    ConfigurationExamplesTest(@TempDir Path folder) {
+        loader = new LoadedConfiguration(folder, ConfigurationExamplesTest::shop);
+        for (String file : List.of("redis-password", "sentinel-password", "mysql-password")) {
+            loader.write(file, "secret");
+        }
+    }
+
+    static Stream<Named<String>> examples() throws IOException {
+        return MarkdownPage.manual().stream()
+                .flatMap(page -> page.codeBlocks("yaml").stream()
+                        .filter(yaml -> !yaml.startsWith("scrape_configs:")) // Prometheus's configuration
+                        .map(yaml -> Named.of(page.file().toString(), yaml)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("examples")
+    void exampleInTheManualLoads(String yaml) {
+        assertThatCode(() -> loader.of(yaml, Map.of("API_KEY", "secret")))
+                .as(yaml)
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void quickStartCanBeAppendedToThePackagedFile() throws IOException {
+        String quickStart =
+                MarkdownPage.read(Path.of("README.md")).codeBlocks("yaml").get(0);
+        assertThat(loader.of(Files.readString(PACKAGED) + quickStart).indexers())
+                .containsOnlyKeys("product_feed");
+    }
+
+    @Test
+    void packagedFileLoadsWithAndWithoutItsExamples() throws IOException {
+        String packaged = Files.readString(PACKAGED);
+        String uncommented = packaged.replaceAll("(?m)^#(?=\\w| {2})", "");
+        assertThat(loader.of(packaged).indexers()).isEmpty();
+        assertThat(loader.of(uncommented).indexers()).containsOnlyKeys("product_feed");
+    }
+
+    @Test
+    void embeddingExampleLoads() throws IOException {
+        String yaml = Files.readString(Path.of("docs/examples/embedding/coordinator.yaml"));
+        assertThat(loader.of(yaml).indexers()).isNotEmpty();
+    }
+
+    @Test
+    void kubernetesConfigMapLoads() throws IOException {
+        String manifests = Files.readString(Path.of("conf/container/kubernetes.yaml"));
+        assertThat(new Yaml().loadAll(manifests))
+                .filteredOn("kind", "ConfigMap")
+                .extracting("data")
+                .map(data -> loader.of(String.valueOf(((Map<?, ?>) data).get("coordinator.yaml"))))
+                .singleElement()
+                .satisfies(loaded -> assertThat(loaded.indexers()).containsOnlyKeys("product_feed"));
+    }
+
+    private static Installation shop(Path root, boolean discover) {
+        return new Installation(
+                root.resolve("app/etc/env.php"),
+                Optional.of(new Installation.Database("127.0.0.1", "shop", "magento", new Secret("secret"))),
+                "",
+                List.of(),
+                List.of("bin/magento"),
+                discover ? Map.of("catalog_product_price", Optional.of("catalog")) : Map.of(),
+                Map.of(),
+                List.of());
+    }
+}
