@@ -27,12 +27,17 @@ class Locks implements LockManagerInterface
         }
         $started = microtime(true);
         // The shop's lock comes first: it also excludes servers that have no node or no module.
-        // It is not requested twice, because some providers would block on their own lock.
-        if (!$this->door->has($name) && !$this->own->lock($name, $timeout)) {
+        if ($this->door->has($name)) {
+            // A fork may have dropped it. Otherwise it is not requested twice: some providers block on their own lock.
+            if (!$this->own->isLocked($name)) {
+                $this->own->lock($name, 0);
+            }
+        } elseif (!$this->own->lock($name, $timeout)) {
             return false;
         }
         $remaining = $timeout < 0 ? $timeout : max(0, $timeout - (int) (microtime(true) - $started));
-        if ($this->door->lock($name, $remaining) !== false) {
+        // Only an error ends an unlimited wait. Magento's indexers proceed regardless, so they keep the shop's lock.
+        if ($this->door->lock($name, $remaining) !== false || $timeout < 0) {
             return true;
         }
         $this->own->unlock($name);

@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron;
 
 use Magento\Framework\Mview\ViewInterface;
+use Throwable;
 
 /**
  * A write-ahead record of the view being updated and of the tags not yet purged. Magento keeps tags in memory only,
@@ -47,8 +48,15 @@ final class PurgeJournal
             );
             echo "{$record['view']}: resuming an interrupted update\n";
         }
-        if ($record) {
+        if (!$record) {
+            return;
+        }
+        try {
             $this->commit($record['tags']);
+        } catch (Throwable $error) {
+            // A cache that is down must not stop indexing. close() purges again, and fails the run if it cannot.
+            $this->fresh = [];
+            echo "cannot complete the pending purges yet: {$error->getMessage()}\n";
         }
     }
 

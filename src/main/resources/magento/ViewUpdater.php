@@ -99,19 +99,14 @@ final class ViewUpdater
         $predicted = (new PredictedTags($this->shop->database))->of($id, $changed);
         $this->journal->begin($id, $from, $predicted);
         try {
-            $this->reloadVersion($view);
-            $this->runJob(Shop::UPDATE_VIEWS, [$view]);
-            $indexed = $log->getList($from, $this->reloadVersion($view));
-            if ($indexed) {
-                $this->dependencies->requeue($id, $indexed);
-            }
+            $indexed = $this->indexChanges($view, $from);
         } catch (Throwable $error) {
-            $this->journal->commit($predicted);
             // Magento's own reset is lost if it ran inside a transaction that the view left open.
             $this->shop->database->execute(
                 "UPDATE {mview_state} SET status = 'idle' WHERE view_id = ? AND status = 'working'",
                 [$id]
             );
+            $this->journal->commit($predicted);
             throw $error;
         }
         $this->journal->commit([]);
@@ -120,6 +115,22 @@ final class ViewUpdater
         } else {
             printf("%s: skipped by Magento (suspended or locked), %s pending\n", $id, self::changes(count($changed)));
         }
+    }
+
+    /** @return list<int> the ids that Magento indexed */
+    private function indexChanges(ViewInterface $view, int $from): array
+    {
+        $this->reloadVersion($view);
+        try {
+            $this->runJob(Shop::UPDATE_VIEWS, [$view]);
+        } finally {
+            // A plugin can fail after the view has advanced. A retry would then find no changes to requeue.
+            $indexed = $view->getChangelog()->getList($from, $this->reloadVersion($view));
+            if ($indexed) {
+                $this->dependencies->requeue($view->getId(), $indexed);
+            }
+        }
+        return $indexed;
     }
 
     /** A full reindex may suspend the view at any time, and Magento does not reload the state itself. */

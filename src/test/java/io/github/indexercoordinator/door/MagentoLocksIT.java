@@ -181,6 +181,32 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
+    void lockingAgainAfterAForkRestoresTheShopsLock() throws Exception {
+        node("web1", LONG);
+        Process reindex = php("web1", "defaults");
+        for (String step : List.of("lock INDEXERa -1", "unlockOwn INDEXERa", "lock INDEXERa -1")) {
+            assertThat(say(reindex, step)).as(step).isEqualTo("true");
+        }
+        assertThat(say(php("web1"), "lockOwn INDEXERa")).isEqualTo("false");
+    }
+
+    @Test
+    void unlimitedWaitKeepsTheShopsLockIfTheNodeReportsAnError() throws Exception {
+        String failingNode = """
+                $server = stream_socket_server("unix://$argv[1]");
+                echo "ready", PHP_EOL;
+                $client = stream_socket_accept($server);
+                while (fgets($client)) {
+                    fwrite($client, "error injected" . PHP_EOL);
+                }
+                """;
+        Process node = start("php", "-r", failingNode, socket("web1").toString());
+        assertThat(node.inputReader().readLine()).isEqualTo("ready");
+        assertThat(say(php("web1", "defaults"), "lock INDEXERa -1")).isEqualTo("true");
+        assertThat(say(php("web1"), "lockOwn INDEXERa")).isEqualTo("false");
+    }
+
+    @Test
     void lockIsFreeOnEveryNodeWhenUnlockReturns() throws Exception {
         node("web1", LONG);
         node("web2", LONG);

@@ -92,6 +92,27 @@ final class PhpScriptIT {
     }
 
     @Test
+    void failingPurgeDoesNotStopIndexingAndIsCompletedLater() throws Exception {
+        shop.set("fault-purge", "always-throw");
+        shop.change(PRICE, 1);
+        run(255, PhpScript.UPDATE_VIEWS, "--views-only");
+        shop.change(PRICE, 2);
+        run(255, PhpScript.UPDATE_VIEWS, "--views-only");
+        assertThat(shop.trace()).contains("index " + PRICE + " 2");
+        shop.set("fault-purge", "");
+        run(0, PhpScript.UPDATE_VIEWS, "--views-only");
+        assertThat(shop.trace()).contains("purge cat_p_1", "purge cat_p_2");
+    }
+
+    @Test
+    void failureAfterAViewHasAdvancedStillRequeuesItsDependents() throws Exception {
+        sellOut(1);
+        shop.set("fault-after-" + STOCK, "throw");
+        run(0, PhpScript.UPDATE_VIEWS, "--views-only");
+        assertThat(shop.trace()).contains("index " + PRICE + " 1");
+    }
+
+    @Test
     void exitInAnExtensionIsNotASuccess() throws Exception {
         shop.change(PRICE, 1);
         shop.set("fault-" + PRICE, "exit");
