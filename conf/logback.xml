@@ -1,7 +1,7 @@
 <!--
-  An example for those who want more than log.format and log.level of coordinator.yaml, which it then replaces:
+  An example Logback configuration. It overrides log.format and log.level in coordinator.yaml:
     java -Dlogback.configurationFile=conf/logback.xml -jar indexer-coordinator.jar run
-  Standard output belongs to the commands (trigger, exec, ...), so their lines go to standard error.
+  Logs go to standard error, because commands such as trigger and exec use standard output.
 -->
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
@@ -12,7 +12,7 @@
     </encoder>
   </appender>
 
-  <!-- Whoever logs must not wait for a slow reader: that could hold up a heartbeat. -->
+  <!-- Logging must never block, or a slow reader could delay a heartbeat. -->
   <appender name="queue" class="ch.qos.logback.classic.AsyncAppender">
     <queueSize>8192</queueSize>
     <discardingThreshold>0</discardingThreshold>
@@ -21,7 +21,7 @@
   </appender>
 
   <logger name="io.netty" level="INFO" />
-  <!-- One line for each request that a client sends too far ahead. -->
+  <!-- Suppresses a warning for each request beyond the HTTP pipelining limit. -->
   <logger name="io.netty.channel.AbstractChannelHandlerContext" level="ERROR" />
 
   <root level="INFO">

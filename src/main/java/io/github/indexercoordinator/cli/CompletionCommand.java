@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "completion",
         description = {
-            "Print the completion script for Bash and Zsh.",
+            "Prints the completion script for Bash and Zsh.",
             "Load it with: source <(indexer-coordinator completion)"
         })
 final class CompletionCommand extends Subcommand implements Runnable {

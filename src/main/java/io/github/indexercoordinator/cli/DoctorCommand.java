@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         description = {
             "Checks the installation and suggests a fix for each problem.",
             "It checks the configuration, Redis, MySQL, clocks, nodes, this host and the commands. It changes nothing, except that it creates the table in MySQL if it is missing.",
-            "Exit code 0: a node can work. 69: a lock store is down. 78: the setup must be changed. Problems of jobs are warnings."
+            "Exit code 0: a node can work. 69: a lock store is down. 78: the setup must be changed. Job problems are warnings."
         })
 final class DoctorCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")

@@ -172,8 +172,8 @@ final class DoctorReading {
             if (indexes) {
                 findings.add(Finding.warning(
                         "magento",
-                        "Magento's own cron works on indexes too, on some server, and takes none of our locks",
-                        "write cron:run --exclude-group=index in every crontab (docs/magento.md)"));
+                        "Magento's cron still runs the index group on some server, without the coordinator's locks",
+                        "use cron:run --exclude-group=index in every crontab (docs/magento.md)"));
             }
             return null;
         });

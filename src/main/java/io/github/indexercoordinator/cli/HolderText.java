@@ -35,6 +35,6 @@ final class HolderText {
     static String who(Holder holder) {
         return holder.revoked()
                 ? "a revoked run"
-                : holder.node().orElseGet(() -> "'" + holder.owner() + "', a lock of another program");
+                : holder.node().orElseGet(() -> "'" + holder.owner() + "' (an external program)");
     }
 }

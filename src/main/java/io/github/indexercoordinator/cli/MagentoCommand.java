@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "magento",
         description = {
-            "Install or remove the module that shares Magento's locks across servers.",
+            "Installs or removes the module that shares Magento's locks across servers.",
             "It covers the locks of indexers, views, cron jobs and queue consumers."
         })
 final class MagentoCommand extends Subcommand {
@@ -48,7 +48,7 @@ final class MagentoCommand extends Subcommand {
     @Command(
             name = "install",
             description = {
-                "Install the module " + MODULE + ". Run this as the owner of Magento's files.",
+                "Installs the module " + MODULE + ". Run this as the owner of Magento's files.",
                 "Copies the module into app/code and runs bin/magento module:enable."
             })
     int install(@Parameters(paramLabel = "DIRECTORY", description = "Magento's root directory.") Path directory)
@@ -90,7 +90,7 @@ final class MagentoCommand extends Subcommand {
         }
     }
 
-    @Command(name = "uninstall", description = "Disable the module and delete its files.")
+    @Command(name = "uninstall", description = "Disables the module and deletes its files.")
     int uninstall(@Parameters(paramLabel = "DIRECTORY", description = "Magento's root directory.") Path directory)
             throws Exception {
         check(directory, "uninstall");

@@ -9,7 +9,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code notify test}: sends a test message to every notification target. */
-@Command(name = "notify", synopsisSubcommandLabel = "COMMAND", description = "Test the notification targets.")
+@Command(name = "notify", synopsisSubcommandLabel = "COMMAND", description = "Tests the notification targets.")
 final class NotifyCommand extends Subcommand {
     NotifyCommand(CoordinatorCommand root) {
         super(root);
@@ -17,7 +17,8 @@ final class NotifyCommand extends Subcommand {
 
     @Command(
             name = "test",
-            description = "Send a test message to each target and report the results. Exits with 69 if a target fails.")
+            description =
+                    "Sends a test message to each target and reports the results. Exits with 69 if a target fails.")
     int test() throws Exception {
         Configuration configuration = root.configuration(Purpose.NOTIFY);
         List<NotifySettings.Target> targets = configuration.notifications().targets();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Revokes a lock. The holder stops its run at its next heartbeat, and the run is not"
                     + " repeated. The lock becomes free when its lease expires.",
-            "Without --force, only shows the holder. Exits 75 without a change if the lock has a new"
+            "Without --force, only shows the holder. Exits with 75 without a change if the lock has a new"
                     + " holder by then."
         })
 final class ReleaseCommand extends Subcommand implements Callable<Integer> {

@@ -31,7 +31,7 @@ public final class Signals {
                 pass(signal, listener);
             }
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this Java has no sun.misc.Signal", e);
+            throw new IllegalStateException("this JVM has no sun.misc.Signal", e);
         }
     }
 

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "trigger",
         description = {
             "Asks the fleet to run jobs. One node runs each job.",
-            "Exits 0 once a node has started, queued or deliberately skipped the run. With --wait, the"
+            "Exits with 0 once a node has started, queued or deliberately skipped the run. With --wait, the"
                     + " exit code reports the run's outcome. With several jobs, the first non-zero code counts."
         })
 final class TriggerCommand extends Subcommand implements Callable<Integer> {
@@ -117,7 +117,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
     private void warnAbout(TriggerSlot chosen) {
         if (quiet ? chosen.endangers(ZonedDateTime.now(ZoneId.systemDefault())) : !chosen.fitsEveryHour()) {
             note("warning: a slot of " + TimeText.of(chosen.length())
-                    + " can swallow a due call: slots are counted in UTC,"
+                    + " can skip a scheduled run: slots are counted in UTC,"
                     + " so two cron calls can fall into one slot and the second is skipped; use plain --slot");
         }
     }

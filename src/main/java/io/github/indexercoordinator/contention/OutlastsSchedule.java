@@ -61,7 +61,7 @@ final class OutlastsSchedule {
     private static Verdict often(String seen, Quantiles runs, Duration interval, Quantiles late) {
         Duration longEnough = longer(runs.at(MOST_RUNS), late.at(MOST_RUNS));
         Duration fits = longer(usualAbove(longEnough), usualAbove(interval.plus(Firing.MOMENT)));
-        String text = "%s: the run outlasts the schedule. It is triggered every %s. %s Every %s would fit."
+        String text = "%s: the run outlasts the schedule. It is triggered every %s. %s Use an interval of %s."
                 .formatted(seen, TimeText.of(interval), lengths(runs), TimeText.of(fits));
         return Verdict.change(Kind.OUTLASTS_SCHEDULE, Optional.of(fits), text);
     }

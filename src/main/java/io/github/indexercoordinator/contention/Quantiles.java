@@ -8,7 +8,7 @@ import java.util.List;
 record Quantiles(List<Duration> ascending) {
     static Quantiles of(Collection<Duration> lengths) {
         if (lengths.isEmpty()) {
-            throw new IllegalArgumentException("no lengths have no quantiles");
+            throw new IllegalArgumentException("quantiles require at least one duration");
         }
         return new Quantiles(lengths.stream().sorted().toList());
     }

@@ -32,8 +32,8 @@ public record SignOfLife(Duration renewedAgo, boolean alive) {
         return new SignOfLife(ago, ago.compareTo(limit) <= 0);
     }
 
-    /** {@code renewed 4 s ago}, {@code no sign of life for 46 s}. */
+    /** {@code renewed 4 s ago}, {@code no heartbeat for 46 s}. */
     public String text() {
-        return (alive ? "renewed " : "no sign of life for ") + TimeText.of(renewedAgo) + (alive ? " ago" : "");
+        return (alive ? "renewed " : "no heartbeat for ") + TimeText.of(renewedAgo) + (alive ? " ago" : "");
     }
 }

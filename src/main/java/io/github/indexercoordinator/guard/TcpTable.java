@@ -91,7 +91,7 @@ public record TcpTable(Path proc) {
             int port = Integer.parseInt(text.substring(colon + 1), HEX);
             return new InetSocketAddress(InetAddress.getByAddress(bytes.array()), port);
         } catch (IOException e) {
-            throw new IllegalArgumentException("no address of 4 or 16 bytes: " + text, e);
+            throw new IllegalArgumentException("not an IPv4 or IPv6 address: " + text, e);
         }
     }
 }

@@ -85,7 +85,7 @@ final class RedisSession extends Link.Session {
                 .session()
                 .compose(session -> questions
                         .apply(session)
-                        .onComplete(asked -> session.lose(LinkFailure.notSent("there is no more to ask"))));
+                        .onComplete(asked -> session.lose(LinkFailure.notSent("the session is no longer needed"))));
     }
 
     // The handshake succeeds without a password where one is wanted, and while the server loads. Only an answer shows

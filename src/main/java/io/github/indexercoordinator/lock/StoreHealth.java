@@ -115,7 +115,7 @@ public final class StoreHealth {
         if (responding < stores.quorum()) {
             String few = responding == 0
                     ? "no lock store responds"
-                    : "%d of %d lock stores must respond, and %d do"
+                    : "%d of %d lock stores must respond, but only %d responded"
                             .formatted(stores.quorum(), stores.members().size(), responding);
             return List.of(few + ": " + String.join(", ", silent));
         }

@@ -193,7 +193,7 @@ final class ReindexPlan implements RunPlan {
             return (command.cronOfIndexers() ? states.cronSince(begun) : Future.succeededFuture(CronJobs.UNKNOWN))
                     .map(jobs -> {
                         if (jobs.failed()) {
-                            told(LOG.atError()).log("a job of Magento's cron has failed: {}", jobs.error());
+                            told(LOG.atError()).log("a Magento cron job failed: {}", jobs.error());
                         }
                         return next(Verdict.ofCron(exitCode, signs.all(), jobs), exitCode);
                     });

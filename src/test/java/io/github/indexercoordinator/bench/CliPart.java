@@ -41,7 +41,7 @@ final class CliPart implements Bench.Part {
             fast[i] = seconds(with, words);
         }
         Samples warm = Samples.of(fast);
-        String figure = warm.spread("%.2f s") + "; without the archive "
+        String figure = warm.spread("%.2f s") + "; without the class archive "
                 + Samples.of(slow).spread("%.2f s");
         report.row("`" + what + "`", figure, "< 1 s", warm.median() < GOAL_SECONDS);
     }

@@ -43,7 +43,7 @@ final class CommandsPart implements Bench.Part {
         Map<String, Integer> calls = stats.calls();
         double commands = (count(calls, "evalsha") + count(calls, "eval")) / (double) TIMES;
         report.row(
-                "a won and released run",
+                "a run, from lock to release",
                 "%.2f commands, publishing included".formatted(commands),
                 "≤ 3",
                 commands <= 3);
@@ -54,7 +54,7 @@ final class CommandsPart implements Bench.Part {
         TimeUnit.MINUTES.sleep(1);
         Map<String, Integer> calls = stats.calls();
         report.row(
-                "an idle minute of a node",
+                "an idle node, per minute",
                 "only " + calls,
                 "keep-alives only",
                 calls.keySet().stream().allMatch("role"::equals));

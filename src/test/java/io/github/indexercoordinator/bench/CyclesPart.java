@@ -36,7 +36,7 @@ final class CyclesPart implements Bench.Part {
             many(report, "Redisson's lock", Duel.fight(loops, run, redisson, MANY, 8_000), RATE_GOAL);
             many(
                     report,
-                    "Redisson's lock, and with both events told",
+                    "Redisson's lock (ours also publishes both events)",
                     Duel.fight(loops, told, redisson, MANY, 8_000),
                     0);
         }
@@ -74,7 +74,7 @@ final class CyclesPart implements Bench.Part {
         String ours = Samples.micros(duel.ours(block -> block.each().median()).median());
         String theirs = Samples.micros(duel.bare(block -> block.each().median()).median());
         String figure = "p50 %s, theirs %s: × %s".formatted(ours, theirs, ratio.spread("%.2f"));
-        String what = "a lock taken and released, with record and outcome, one at a time, beside " + than;
+        String what = "sequential lock and release with ledger updates, compared with " + than;
         if (goal == 0) {
             report.row(what, figure);
         } else {
@@ -89,7 +89,7 @@ final class CyclesPart implements Bench.Part {
                         duel.ours(Loops.Block::perSecond).median(),
                         duel.bare(Loops.Block::perSecond).median(),
                         ratio.spread("%.2f"));
-        String what = "… " + MANY + " in flight, beside " + than;
+        String what = "… " + MANY + " in flight, compared with " + than;
         if (goal == 0) {
             report.row(what, figure);
         } else {

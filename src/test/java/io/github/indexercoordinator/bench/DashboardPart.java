@@ -62,19 +62,19 @@ final class DashboardPart implements Bench.Part {
         double page = 100 * (after.page - before.page) / clock;
         double browser = 100 * (after.browser - before.browser) / clock;
         report.row(
-                "dashboard, %d indexers, 10 events/s: the page's work".formatted(INDEXERS),
+                "dashboard, %d jobs, 10 events/s: page CPU".formatted(INDEXERS),
                 "%.1f %% of a core".formatted(page),
                 "< %.0f %%".formatted(GOAL_PERCENT),
                 page < GOAL_PERCENT);
         report.row(
-                "… all processes of the browser, which draws without a graphics card",
+                "… all browser processes, with software rendering",
                 "%.1f %% of a core".formatted(browser),
                 "< %.0f %%".formatted(GOAL_PERCENT),
                 browser < GOAL_PERCENT);
         double slowest = latencies.quantile(1);
         report.row(
-                "… an event's `at` → to be seen on the page",
-                "p50 %.0f ms, p95 %.0f ms, the slowest %.0f ms"
+                "… an event's `at` → visible on the page",
+                "p50 %.0f ms, p95 %.0f ms, max %.0f ms"
                         .formatted(latencies.median(), latencies.quantile(0.95), slowest),
                 "< %.0f ms".formatted(GOAL_MS),
                 slowest < GOAL_MS);

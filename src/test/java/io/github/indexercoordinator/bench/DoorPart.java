@@ -53,7 +53,7 @@ final class DoorPart implements Bench.Part {
             }
             Samples all = Samples.ofNanos(nanos);
             report.row(
-                    "a program locks a name and unlocks it, with " + stores,
+                    "socket lock and unlock, with " + stores,
                     "p50 %s, p95 %s".formatted(Samples.micros(all.median()), Samples.micros(all.quantile(0.95))),
                     "p50 < 1,000 µs",
                     all.median() < 1e6);
@@ -83,9 +83,9 @@ final class DoorPart implements Bench.Part {
             }
             double late = 0.99 * TTL_SECONDS - HEARTBEAT_SECONDS - least;
             report.row(
-                    "%d connections hold %d names at ttl %.0f s: the latest heartbeat in %d s"
+                    "%d connections hold %d names at ttl %.0f s: longest heartbeat delay in %d s"
                             .formatted(CONNECTIONS, 2 * CONNECTIONS, TTL_SECONDS, WATCHED.toSeconds()),
-                    "by %.0f ms".formatted(1000 * Math.max(0, late)),
+                    "%.0f ms".formatted(1000 * Math.max(0, late)),
                     "≤ 1,000 ms",
                     late <= 1);
         } finally {
@@ -105,19 +105,19 @@ final class DoorPart implements Bench.Part {
                 processorMillis(home.resolve("indexer-coordinator") + " trigger -q --slot=10m catalog_product_price");
         double status = processorMillis(home.resolve("indexer-coordinator") + " status >/dev/null");
         report.row(
-                "processor time of `status`, the node's aside",
+                "CPU time of `status`, excluding the node",
                 "%.1f ms".formatted(status),
                 "< %d ms".formatted(SHORT_MS),
                 status < SHORT_MS);
         String exec = home.resolve("indexer-coordinator") + " exec catalog_product_price -- ";
         report.row(
-                "processor time of `exec`, its guard included and the node's aside",
+                "CPU time of `exec` and its guard, excluding the node",
                 "%.0f ms".formatted(processorMillis(exec + "true")));
-        report.row("`exec` until its command begins", "%.0f ms".formatted(millisToBegin(exec)));
+        report.row("`exec` until its command starts", "%.0f ms".formatted(millisToBegin(exec)));
         double curl = processorMillis(
                 "curl -so /dev/null http://127.0.0.1:" + site.node("web1").port() + "/health/live");
         report.row(
-                "processor time of `trigger -q --slot=10m`, the node's aside",
+                "CPU time of `trigger -q --slot=10m`, excluding the node",
                 "%.1f ms; a `curl` %.1f ms".formatted(line, curl),
                 "less than a `curl`",
                 line < curl);

@@ -113,7 +113,7 @@ final class FallbackPart implements Bench.Part {
         Samples[] taken = nanos(cycle, bare, TIMES);
         double ratio = taken[0].median() / taken[1].median();
         report.row(
-                "Redis known to be down: a run taken and begun under a MySQL " + where,
+                "Redis known to be down: starting a run with MySQL " + where,
                 "p50 %s, a bare UPDATE, committed, %s: × %.1f"
                         .formatted(Samples.micros(taken[0].median()), Samples.micros(taken[1].median()), ratio),
                 "≤ %.0f bare UPDATEs".formatted(GOAL),
@@ -140,10 +140,6 @@ final class FallbackPart implements Bench.Part {
             once(cycle);
         }
         double each = (line.requests() - before) / (double) TIMES;
-        report.row(
-                "… round trips to MySQL for a run taken, begun and released",
-                "%.2f".formatted(each),
-                "≤ 7",
-                each < 7.05);
+        report.row("… round trips to MySQL per run, from lock to release", "%.2f".formatted(each), "≤ 7", each < 7.05);
     }
 }

@@ -13,19 +13,19 @@ final class FloodPart implements Bench.Part {
         JsonObject result = ManyPart.result(file, ManyNode.FLOODED);
         long latest = result.getLong("latestMs");
         report.row(
-                "%d leases at ttl %d s, 400 connections held open, 50,000 triggers published in %d ms: the latest heartbeat"
+                "%d leases at ttl %d s, 400 connections held open, 50,000 triggers published in %d ms: longest heartbeat delay"
                         .formatted(ManyPart.HELD, ManyPart.TTL_MILLIS / 1000, result.getLong("publishedMs")),
-                "by %d ms (of %d)".formatted(latest, result.getLong("beats")),
+                "%d ms (%d heartbeats)".formatted(latest, result.getLong("beats")),
                 "≤ 1,000 ms",
                 latest <= 1000);
         long unanswered = result.getLong("unanswered");
         report.row(
-                "… `/health/live`, asked ten times a second meanwhile",
+                "… `/health/live`, polled ten times a second during the flood",
                 "%d of %d unanswered; the slowest after %d ms"
                         .formatted(unanswered, result.getLong("asked"), result.getLong("slowestMs")),
                 "all answered",
                 unanswered == 0);
         int status = result.getInteger("status");
-        report.row("… `status` meanwhile", "exit code " + status, "0", status == 0);
+        report.row("… `status` during the flood", "exit code " + status, "0", status == 0);
     }
 }

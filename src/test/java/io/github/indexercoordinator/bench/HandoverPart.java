@@ -37,7 +37,7 @@ final class HandoverPart implements Bench.Part {
                 takeovers[round] = round(site, redis, events, this::takeOver);
             }
             row(report, "TERM to the holder: `released` → another node's `lock-won`", Samples.of(handoffs));
-            row(report, "KILL of the holder: its lease's end → another node's `lock-won`", Samples.of(takeovers));
+            row(report, "KILL to the holder: lease expiry → another node's `lock-won`", Samples.of(takeovers));
         }
     }
 
@@ -107,7 +107,7 @@ final class HandoverPart implements Bench.Part {
     private static void row(Report report, String what, Samples millis) {
         report.row(
                 what,
-                "p50 %.0f ms, the slowest of %d %.0f ms".formatted(millis.median(), millis.count(), millis.quantile(1)),
+                "p50 %.0f ms, max of %d: %.0f ms".formatted(millis.median(), millis.count(), millis.quantile(1)),
                 "≤ %.0f ms".formatted(GOAL_MS),
                 millis.quantile(1) <= GOAL_MS);
     }

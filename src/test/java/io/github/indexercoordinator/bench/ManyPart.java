@@ -23,12 +23,13 @@ final class ManyPart implements Bench.Part {
         Path file = Files.writeString(site.folder().resolve("many.yaml"), settings(site, "warn"));
         JsonObject result = result(file, ManyNode.QUIET);
         double ready = result.getLong("readyMs") / 1000.0;
+        report.row("%d jobs: JVM start → ready".formatted(INDEXERS), "%.1f s".formatted(ready), "≤ 5 s", ready <= 5);
         report.row(
-                "%d indexers: JVM start → ready".formatted(INDEXERS), "%.1f s".formatted(ready), "≤ 5 s", ready <= 5);
-        report.row("… %d triggered at once: all held after".formatted(HELD), result.getLong("heldAfterMs") + " ms");
+                "… %d triggered at once: time until all are locked".formatted(HELD),
+                result.getLong("heldAfterMs") + " ms");
         report.row(
                 "… their heartbeats at ttl %d s".formatted(TTL_MILLIS / 1000),
-                "%d, of which %d more than a second late; the latest by %d ms"
+                "%d, of which %d more than a second late; longest delay %d ms"
                         .formatted(result.getLong("beats"), result.getLong("late"), result.getLong("latestMs")),
                 "none late",
                 result.getLong("late") == 0);
@@ -53,7 +54,7 @@ final class ManyPart implements Bench.Part {
                     result(Files.writeString(site.folder().resolve("many-mysql.yaml"), settings), ManyNode.QUIET);
             report.row(
                     "%d leases in MySQL alone, through a proxy without pipelining: heartbeats".formatted(HELD),
-                    "%d, of which %d more than a second late; the latest by %d ms; %d leases lost"
+                    "%d, of which %d more than a second late; longest delay %d ms; %d leases lost"
                             .formatted(
                                     result.getLong("beats"),
                                     result.getLong("late"),

@@ -15,14 +15,14 @@ final class MetricsPart implements Bench.Part {
         JsonObject result = ManyPart.result(file, ManyNode.SCRAPED);
         double slowest = result.getLong("scrapeMaxUs") / 1000.0;
         report.row(
-                "%d indexers: a scrape (%d series)".formatted(ManyPart.INDEXERS, result.getLong("series")),
-                "p50 %.1f ms, the slowest of 20 %.1f ms".formatted(result.getLong("scrapeP50Us") / 1000.0, slowest),
+                "%d jobs: a scrape (%d series)".formatted(ManyPart.INDEXERS, result.getLong("series")),
+                "p50 %.1f ms, max of 20: %.1f ms".formatted(result.getLong("scrapeP50Us") / 1000.0, slowest),
                 "< %.0f ms".formatted(GOAL_MS),
                 slowest < GOAL_MS);
         report.row(
-                "… heartbeats of %d runs while 8 clients scrape without a pause (%d scrapes)"
+                "… heartbeats of %d runs while 8 clients scrape continuously (%d scrapes)"
                         .formatted(ManyPart.HELD, result.getLong("storm")),
-                "%d, of which %d more than a second late; the latest by %d ms"
+                "%d, of which %d more than a second late; longest delay %d ms"
                         .formatted(result.getLong("beats"), result.getLong("late"), result.getLong("latestMs")),
                 "none late",
                 result.getLong("late") == 0);

@@ -21,13 +21,13 @@ final class Report {
     void begin() throws IOException {
         Runtime java = Runtime.getRuntime();
         out.printf(
-                "%s · %s, %d cores · %s · Java %s · Redis of embedded-redis, on loopback%n%n",
+                "%s · %s, %d cores · %s · Java %s · embedded-redis on loopback%n%n",
                 LocalDate.now(ZoneOffset.UTC),
                 processor(),
                 java.availableProcessors(),
                 System.getProperty("os.name") + " " + System.getProperty("os.version"),
                 System.getProperty("java.version"));
-        out.println("| what | figure | goal | |");
+        out.println("| Measurement | Result | Goal | |");
         out.println("|---|---|---|---|");
     }
 

@@ -30,7 +30,7 @@ final class TriggerPart implements Bench.Part {
         double majority = median(site, report, who + " with Redlock on three servers", BenchNodes.redlock(site), nodes);
         site.stopNodes();
         report.row(
-                "publish → lock-won with Redlock, beside one Redis, " + who,
+                "publish → lock-won with Redlock, compared with one Redis, " + who,
                 "× %.2f".formatted(majority / one),
                 "≤ %.1f".formatted(GOAL),
                 majority <= GOAL * one);
@@ -101,7 +101,7 @@ final class TriggerPart implements Bench.Part {
     }
 
     private static void cold(Report report, String what, Times times) {
-        String figure = "p50 %s, the slowest %s"
+        String figure = "p50 %s, max %s"
                 .formatted(
                         Samples.micros(times.wins().median()),
                         Samples.micros(times.wins().quantile(1)));

@@ -62,7 +62,7 @@ final class ReleaseIT extends OneRedis {
     @Test
     void theLockOfAnotherProgramIsDeletedWithoutAnEndOrOfAnyType() throws Exception {
         site.probe.tell("set", KEY, "shell:42:9981");
-        assertTrue(done("release price --force").contains("a lock of another program"));
+        assertTrue(done("release price --force").contains("(an external program)"));
         assertEquals("0", site.probe.tell("exists", KEY));
         site.probe.tell("hset", KEY, "a", "b");
         done("release price --force");

@@ -70,7 +70,7 @@ class VerdictsTest {
         assertEquals(Optional.of(ofMinutes(10)), verdict.interval());
         assertTrue(verdict.text().startsWith("10 of 20 triggers"), verdict.text());
         assertTrue(verdict.text().contains("triggered every 5 min."), verdict.text());
-        assertTrue(verdict.text().endsWith("Every 10 min would fit."), verdict.text());
+        assertTrue(verdict.text().endsWith("Use an interval of 10 min."), verdict.text());
     }
 
     @Test

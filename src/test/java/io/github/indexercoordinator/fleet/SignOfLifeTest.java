@@ -29,7 +29,7 @@ final class SignOfLifeTest {
     @CsvSource({
         "56, renewed 4 s ago, true",
         "30, renewed 30 s ago, true",
-        "14, no sign of life for 46 s, false",
+        "14, no heartbeat for 46 s, false",
         "90, renewed 0 s ago, true"
     })
     void threeMissedHeartbeatsAreNoSignOfLife(int left, String text, boolean alive) {

@@ -74,7 +74,7 @@ final class TenMinutesIT {
 
     private static void forgottenCrontab(StandInShop shop, Site site) throws Exception {
         String file = site.folder().resolve("web1.yaml").toString();
-        String warning = "Magento's own cron works on indexes too";
+        String warning = "Magento's cron still runs the index group";
         try (CoordinatorProcess doctor = CoordinatorProcess.start(site.folder(), "-c", file, "doctor")) {
             assertEquals(0, doctor.exitCode(), doctor::out);
             assertFalse(doctor.out().contains(warning), doctor::out);
