@@ -312,8 +312,13 @@ public final class Servers {
 
     /** Completes once a Redis responds; fails once the first try for each has failed. */
     public Future<Void> redisUp() {
-        return Future.any(
-                        redis.stream().map(part -> health.firstOf(part.name())).toList())
+        return onCallersContext(Future.any(
+                redis.stream().map(part -> health.firstOf(part.name())).toList()));
+    }
+
+    /** A client that the caller created on a connection's context would be closed together with that connection. */
+    private Future<Void> onCallersContext(Future<?> attempts) {
+        return Future.fromCompletionStage(attempts.toCompletionStage(), vertx.getOrCreateContext())
                 .mapEmpty();
     }
 
@@ -401,7 +406,7 @@ public final class Servers {
     public Future<Void> fit() {
         List<Future<Void>> tries =
                 redis.stream().map(part -> health.firstOf(part.name())).toList();
-        return Future.join(tries).transform(tried -> {
+        return onCallersContext(Future.join(tries)).transform(tried -> {
             List<String> faults = new ArrayList<>();
             for (Future<Void> failed : tries.stream().filter(Future::failed).toList()) {
                 if (failed.cause() instanceof LinkFailure failure
@@ -442,7 +447,7 @@ public final class Servers {
         List<Future<Void>> all = locks.members().stream()
                 .map(member -> health.firstOf(member.name()))
                 .toList();
-        return Future.join(all)
+        return onCallersContext(Future.join(all))
                 .transform(tried -> fit())
                 .compose(fit -> all.stream().anyMatch(Future::succeeded)
                         ? Future.succeededFuture()
