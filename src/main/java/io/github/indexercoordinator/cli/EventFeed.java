@@ -54,7 +54,8 @@ final class EventFeed implements RedisSubscription.Listener {
         for (int i = 1; i < servers; i++) {
             opened = opened.recover(down -> attempt.get());
         }
-        return opened;
+        // The caller must not continue on the context of a subscription that may be closed.
+        return Future.fromCompletionStage(opened.toCompletionStage(), vertx.getOrCreateContext());
     }
 
     private Future<EventFeed> subscribed() {
