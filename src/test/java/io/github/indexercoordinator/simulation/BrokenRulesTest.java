@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BrokenRulesTest {
     private static final String HOUSE = "io.github.indexercoordinator.";
     private static final int SCHEDULES = 2_000;
+    private static final long BATCH = 200;
     private static final Pattern BAD = Pattern.compile("overlap|lost|fence|twice|without|lock for");
     private static final Map<String, Map<String, Long>> USUAL = new ConcurrentHashMap<>();
 
@@ -64,25 +65,29 @@ final class BrokenRulesTest {
     void isNoticed(String rule, String type, String right, String wrong, String fleet) throws Exception {
         // A broken job policy shows in many schedules, so fewer are enough.
         long schedules = Fleet.of(fleet).atMostOnce() || Fleet.of(fleet).followsUp() ? SCHEDULES / 10 : SCHEDULES;
-        Map<String, Long> usual = USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, schedules));
         compile(type, right, wrong);
         try (URLClassLoader loader = new Broken(classes)) {
-            Method counts =
-                    loader.loadClass(Simulate.class.getName()).getDeclaredMethod("counts", String.class, long.class);
+            Method counts = loader.loadClass(Simulate.class.getName())
+                    .getDeclaredMethod("counts", String.class, long.class, long.class);
             counts.setAccessible(true);
             Map<String, Long> broken = new TreeMap<>();
-            ((Map<?, ?>) counts.invoke(null, fleet, schedules))
-                    .forEach((what, times) -> broken.put((String) what, (Long) times));
+            for (long first = 1; first <= schedules; first += BATCH) {
+                ((Map<?, ?>) counts.invoke(null, fleet, first, BATCH))
+                        .forEach((what, times) -> broken.merge((String) what, (Long) times, Long::sum));
+                if (broken.keySet().stream().anyMatch(what -> what.startsWith("FAULT"))) {
+                    return; // Detected: further schedules cannot change the verdict.
+                }
+            }
+            Map<String, Long> usual = USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, 1, schedules));
             assertTrue(
                     broken.keySet().stream().anyMatch(what -> isWorse(what, broken, usual)),
                     () -> "nobody notices: " + broken + "\nusually: " + new TreeMap<>(usual));
         }
     }
 
-    /** What must never happen does, or what has its known reasons happens far more often. */
+    /** Whether a documented exception occurs far more often than usual. */
     private static boolean isWorse(String what, Map<String, Long> broken, Map<String, Long> usual) {
-        return what.startsWith("FAULT")
-                || (BAD.matcher(what).find() && broken.getOrDefault(what, 0L) > 2 * usual.getOrDefault(what, 0L) + 10);
+        return BAD.matcher(what).find() && broken.getOrDefault(what, 0L) > 2 * usual.getOrDefault(what, 0L) + 10;
     }
 
     private void compile(String type, String right, String wrong) throws IOException {

@@ -78,8 +78,8 @@ final class Simulate {
         return all;
     }
 
-    /** How often each thing is found in the first so many schedules of a fleet. */
-    static Map<String, Long> counts(String fleet, long schedules) {
-        return found(Fleet.of(fleet), 1, schedules).counts();
+    /** How often each thing is found in a range of schedules. */
+    static Map<String, Long> counts(String fleet, long first, long schedules) {
+        return found(Fleet.of(fleet), first, schedules).counts();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,6 +21,13 @@ final class SimulationTest {
         return Fleet.ALL;
     }
 
+    @ParameterizedTest
+    @MethodSource("fleets")
+    void firstSchedulesHaveNoFault(Fleet fleet) {
+        assertThat(Simulate.found(fleet, 1, 50).faults()).isEmpty();
+    }
+
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("fleets")
     void nothingHappensThatMustNot(Fleet fleet) {
