@@ -35,18 +35,19 @@ final class FenceIT {
     @Test
     void fencesGrowAlsoOverAStoreThatForgotThem() throws Exception {
         fleet.probe().remember("price", new JsonObject().put("fence", STORED));
-        long first = run(nodes.get(0), nodes.get(1));
-        long second = run(nodes.get(1), nodes.get(0));
+        long first = run(nodes.get(0), nodes.get(1), "lock-won");
+        long second = run(nodes.get(1), nodes.get(0), "lock-won");
         fleet.probe().tell("flushall");
-        long third = run(nodes.get(0), nodes.get(1));
+        long third = run(nodes.get(0), nodes.get(1), "queued");
         assertTrue(STORED < first && first < second && second < third, first + " " + second + " " + third);
     }
 
     /** The fence of a run on one node, which another has seen while it was refused. */
-    private static long run(Node runner, Node other) throws Exception {
+    private static long run(Node runner, Node other, String decision) throws Exception {
         int before = runner.events().count("released", "price");
-        JsonObject won = runner.request("price", "t-" + before + runner.name());
-        assertEquals("lock-won", won.getString("event"));
+        JsonObject reply = runner.request("price", "t-" + before + runner.name());
+        assertEquals(decision, reply.getString("event"));
+        JsonObject won = runner.events().await(before + 1, "lock-won", "price").get(before);
         assertEquals("held", other.request("price").getString("reason"));
         runner.command("price").exit(0);
         runner.events().await(before + 1, "released", "price");
