@@ -17,6 +17,7 @@ import io.github.indexercoordinator.time.SystemBootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -187,5 +188,14 @@ final class Node {
             return stopped.isComplete();
         });
         answer(vertx.close());
+    }
+
+    /** Stops the periodic health reads, for tests that count the commands of the lock protocol. */
+    void stopMonitor() {
+        ((VertxInternal) vertx)
+                .deploymentManager().deployments().stream()
+                        .flatMap(deployed -> deployed.deployment().instances().stream())
+                        .filter(FleetMonitor.class::isInstance)
+                        .forEach(monitor -> answer(((FleetMonitor) monitor).stop()));
     }
 }

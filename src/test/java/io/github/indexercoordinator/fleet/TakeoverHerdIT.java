@@ -31,7 +31,7 @@ final class TakeoverHerdIT {
     void start() throws Exception {
         redis.start();
         fleet = new Fleet(redis);
-        fleet.start(WATCHERS + 1, SETTINGS);
+        fleet.start(WATCHERS + 1, SETTINGS).forEach(Node::stopMonitor);
         channels = ChannelLog.on(new RespConnection(redis.port()));
     }
 
@@ -56,7 +56,8 @@ final class TakeoverHerdIT {
         allHaveHeard();
         // Besides the looks, and the tries of those who came too late: what each tells of the message that made it
         // answer.
-        int looks = fleet.probe().calls("evalsha") - 1 - WATCHERS;
+        // Lock and event scripts call TIME; the connections' routine health checks do not.
+        int looks = fleet.probe().calls("time") - 1 - WATCHERS;
         assertTrue(looks >= 1 && looks <= 2 * WATCHERS, () -> looks + " looks of " + WATCHERS + " watchers");
         repeated.exit(0);
         JsonObject released = channels.await(2, "released", "price").get(1);

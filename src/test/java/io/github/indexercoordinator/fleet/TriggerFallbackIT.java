@@ -110,7 +110,8 @@ final class TriggerFallbackIT {
         Node node = node();
         redis.kill();
         node.events().first("store-down", null);
-        here = Fleet.configuration("cli", "namespace: \"staging:\"\n" + settings);
+        here = Fleet.configuration(
+                "cli", "namespace: \"staging:\"\nredis: { uris: [" + redis.uri() + "] }\n" + settings);
         assertEquals(64, ended(type("trigger price --wait --node " + node.url())), said::toString);
         assertTrue(said.toString().contains("this node belongs to another fleet"), said::toString);
         assertEquals(0, node.events().count("lock-won", "price"));
