@@ -26,6 +26,12 @@ record CheckResult(State state, String headline, List<String> details) {
 
     static CheckResult of(FleetStatus fleet) {
         List<Problem> problems = fleet.problems();
+        List<String> details = problems.stream()
+                        .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> " + problem.remedy())
+                        .toList();
+        if (fleet.readFailure().isPresent()) {
+            return new CheckResult(State.UNKNOWN, fleet.readFailure().get(), details);
+        }
         if (problems.isEmpty()) {
             List<String> missing = fleet.snapshot().missing();
             return missing.isEmpty() || !Servers.shared(fleet.snapshot().configuration())
@@ -36,9 +42,7 @@ record CheckResult(State state, String headline, List<String> details) {
         return new CheckResult(
                 worst.severity() == Problem.Severity.CRITICAL ? State.CRITICAL : State.WARNING,
                 worst.summary() + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : ""),
-                problems.stream()
-                        .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> " + problem.remedy())
-                        .toList());
+                details);
     }
 
     /** Nagios would read everything after a vertical bar as performance data. */

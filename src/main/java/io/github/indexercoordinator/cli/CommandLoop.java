@@ -22,13 +22,18 @@ final class CommandLoop implements AutoCloseable {
 
     /** Starts it; what a node needs and a command does not is left out, because most of a command's time is its start. */
     CommandLoop() {
+        this(0);
+    }
+
+    /** @param connectionLoops additional event loops for store connections */
+    CommandLoop(int connectionLoops) {
         // The JVM's own resolver: Vert.x's asks the network for what /etc/hosts answers.
         System.setProperty("vertx.disableDnsResolver", "true");
         // And that without a memory, for a server's address may move while a long command works.
         System.setProperty("sun.net.inetaddr.ttl", "0");
         vertx = ClosedFiles.vertx(
                 new VertxOptions()
-                        .setEventLoopPoolSize(1)
+                        .setEventLoopPoolSize(1 + connectionLoops)
                         .setWorkerPoolSize(1)
                         .setInternalBlockingPoolSize(2)
                         .setAddressResolverOptions(new AddressResolverOptions())

@@ -66,10 +66,25 @@ record FleetStatus(
         return snapshot.at();
     }
 
+    /** Why jobs could not be read although the stores are up. A store outage is reported as a problem instead. */
+    Optional<String> readFailure() {
+        List<String> errors = snapshot.jobs().stream().flatMap(job -> job.readError().stream()).toList();
+        if (errors.isEmpty() || !snapshot.canLock()) {
+            return Optional.empty();
+        }
+        String count = errors.size() == 1 ? "1 job" : errors.size() + " jobs";
+        return Optional.of("could not read the state of " + count + ": " + errors.get(0));
+    }
+
+    /** Why this status is incomplete. */
+    Optional<String> caveat() {
+        return partial.or(this::readFailure);
+    }
+
     JsonObject toJson() {
         return new StatusJson(snapshot)
                 .write(jobs, problems, this::extras)
-                .put("partial", partial.orElse(null))
+                .put("partial", caveat().orElse(null))
                 .put("programs", LockJson.programs(details.programs()));
     }
 

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.lock.LockOperations.Changed;
 import io.github.indexercoordinator.lock.Pause;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,9 @@ import picocli.CommandLine.Parameters;
                     + " after the pause."
         })
 final class PauseCommand extends Subcommand implements Callable<Integer> {
+    /** Time spent in a connection's queue counts toward the command timeout, so the queue must stay short. */
+    private static final int BATCH = 8;
+
     @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to pause.")
     private List<String> indexers = List.of();
 
@@ -62,13 +66,16 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
             List<String> names,
             BiFunction<LockOperations, String, Future<Changed>> change)
             throws Exception {
-        List<Changed> changed = StoreSession.once(
-                configuration,
-                command.root.host().clock(),
-                servers -> Future.all(names.stream()
+        List<Changed> changed = new ArrayList<>();
+        try (StoreSession session = StoreSession.open(configuration, command.root.host().clock())) {
+            for (int from = 0; from < names.size(); from += BATCH) {
+                List<String> batch = names.subList(from, Math.min(names.size(), from + BATCH));
+                changed.addAll(session.ask(servers -> Future.all(batch.stream()
                                 .map(name -> change.apply(servers.operations(), name))
                                 .toList())
-                        .map(done -> done.list()));
+                        .map(done -> done.<Changed>list())));
+            }
+        }
         Map<String, String> silent = new LinkedHashMap<>();
         changed.forEach(each -> silent.putAll(each.silent()));
         silent.forEach((store, why) ->

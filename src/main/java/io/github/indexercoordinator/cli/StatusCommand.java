@@ -127,7 +127,10 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
                 note(outage.getMessage());
             }
         }
-        return check ? CheckResult.of(first).state().exitCode : ExitCode.DONE.value();
+        if (check) {
+            return CheckResult.of(first).state().exitCode;
+        }
+        return (first.readFailure().isPresent() ? ExitCode.UNAVAILABLE : ExitCode.DONE).value();
     }
 
     private void show(FleetStatus fleet) {

@@ -57,7 +57,7 @@ public record StatusText(Configuration configuration, boolean coloured) {
 
     List<String> lines(FleetStatus fleet) {
         List<String> lines = new ArrayList<>();
-        fleet.partial().ifPresent(why -> lines.addAll(List.of(new Cell(why, Style.fg_red).styled(coloured), "")));
+        fleet.caveat().ifPresent(why -> lines.addAll(List.of(new Cell(why, Style.fg_red).styled(coloured), "")));
         lines.addAll(new ProblemsText(fleet, coloured).lines());
         lines.addAll(indexers(fleet).lines());
         lines.addAll(plans(fleet));

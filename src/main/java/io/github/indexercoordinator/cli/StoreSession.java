@@ -11,11 +11,23 @@ import java.util.function.Function;
 
 /** A command's questions to the lock stores, from the connections to their end. Used on the command's own thread. */
 final class StoreSession implements AutoCloseable {
-    private final CommandLoop loop = new CommandLoop();
+    /** For lock writes, lock reads and Magento's tables. */
+    private static final int MYSQL_CONNECTIONS = 3;
+
+    private final CommandLoop loop;
     private final Servers servers;
 
     private StoreSession(Configuration configuration, BootClock clock) throws Exception {
+        loop = new CommandLoop(connectionLoops(configuration));
         servers = loop.await(() -> Future.succeededFuture(Servers.ofCommand(loop.vertx(), configuration, clock)));
+    }
+
+    /**
+     * MySQL statements are sent one at a time. On the command's own loop, the queued ones would time out while the
+     * command loads the classes to process an earlier response.
+     */
+    private static int connectionLoops(Configuration configuration) {
+        return configuration.mysql().isPresent() ? configuration.redis().uris().size() + MYSQL_CONNECTIONS : 0;
     }
 
     /**

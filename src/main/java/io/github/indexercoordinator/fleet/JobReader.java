@@ -78,16 +78,16 @@ final class JobReader {
 
     /** Forgets who holds the locks, because no store can confirm it. */
     List<JobStatus> markUnread(Collection<IndexerSettings> jobs) {
-        jobs.forEach(this::markUnread);
+        jobs.forEach(job -> markUnread(job, "no lock store responds"));
         return cached(jobs);
     }
 
-    private void markUnread(IndexerSettings job) {
+    private void markUnread(IndexerSettings job, String reason) {
         Entry before = entries.get(job.id());
         if (before == null || before.status().isCurrent()) {
             Ledger lastKnown =
                     before == null ? Ledger.NONE : before.status().lock().ledger();
-            entries.put(job.id(), new Entry(JobStatus.unread(job, lastKnown), Optional.empty(), clock.now()));
+            entries.put(job.id(), new Entry(JobStatus.unread(job, lastKnown).withReadError(reason), Optional.empty(), clock.now()));
         }
     }
 
@@ -148,7 +148,7 @@ final class JobReader {
                     if (read.succeeded()) {
                         entries.put(job.id(), new Entry(read.result(), expectations.of(job.id()), clock.now()));
                     } else {
-                        markUnread(job);
+                        markUnread(job, String.valueOf(read.cause().getMessage()));
                     }
                 });
     }
@@ -181,12 +181,12 @@ final class JobReader {
                 && before.status().lock().ledger().equals(ledger)) {
             // Evaluating a cron expression costs more than everything else here.
             return new JobStatus(
-                    job, lock, before.status().runs(), before.status().due(), missedAt);
+                    job, lock, before.status().runs(), before.status().due(), missedAt, Optional.empty());
         }
         RunStats runs = RunStats.stored(ledger)
                 .orElseGet(() -> history.runs().getOrDefault(job.id(), RunStats.NONE))
                 .including(ledger.last().info());
         return new JobStatus(
-                job, lock, runs, DueTime.of(job, runs, ledger.pause(), expectations.of(job.id())), missedAt);
+                job, lock, runs, DueTime.of(job, runs, ledger.pause(), expectations.of(job.id())), missedAt, Optional.empty());
     }
 }

@@ -17,17 +17,22 @@ import java.util.Optional;
  * @param runs statistics of its recent runs
  * @param due when its next run is expected; empty without {@code schedule} and {@code expectEvery}
  * @param missedAt when the history last shows a trigger that was dropped during a store outage
+ * @param readError why the last read failed
  */
 public record JobStatus(
-        IndexerSettings settings, LockStatus lock, RunStats runs, Optional<DueTime> due, Optional<Instant> missedAt) {
+        IndexerSettings settings, LockStatus lock, RunStats runs, Optional<DueTime> due, Optional<Instant> missedAt, Optional<String> readError) {
     /** A status without expected or missed runs. */
     public static JobStatus of(IndexerSettings settings, LockStatus lock) {
-        return new JobStatus(settings, lock, RunStats.of(lock.ledger()), Optional.empty(), Optional.empty());
+        return new JobStatus(settings, lock, RunStats.of(lock.ledger()), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The status of a job that no store answered for. */
     public static JobStatus unread(IndexerSettings settings, Ledger lastKnown) {
         return of(settings, new LockStatus(settings.id(), lastKnown, 0, Map.of(), Map.of(), Map.of()));
+    }
+
+    public JobStatus withReadError(String reason) {
+        return new JobStatus(settings, lock, runs, due, missedAt, Optional.of(reason));
     }
 
     public String name() {
