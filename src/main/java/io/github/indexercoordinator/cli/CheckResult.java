@@ -27,8 +27,8 @@ record CheckResult(State state, String headline, List<String> details) {
     static CheckResult of(FleetStatus fleet) {
         List<Problem> problems = fleet.problems();
         List<String> details = problems.stream()
-                        .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> " + problem.remedy())
-                        .toList();
+                .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> " + problem.remedy())
+                .toList();
         if (fleet.readFailure().isPresent()) {
             return new CheckResult(State.UNKNOWN, fleet.readFailure().get(), details);
         }

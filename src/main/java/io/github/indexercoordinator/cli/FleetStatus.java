@@ -68,7 +68,9 @@ record FleetStatus(
 
     /** Why jobs could not be read although the stores are up. A store outage is reported as a problem instead. */
     Optional<String> readFailure() {
-        List<String> errors = snapshot.jobs().stream().flatMap(job -> job.readError().stream()).toList();
+        List<String> errors = snapshot.jobs().stream()
+                .flatMap(job -> job.readError().stream())
+                .toList();
         if (errors.isEmpty() || !snapshot.canLock()) {
             return Optional.empty();
         }

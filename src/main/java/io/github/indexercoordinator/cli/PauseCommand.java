@@ -67,7 +67,8 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
             BiFunction<LockOperations, String, Future<Changed>> change)
             throws Exception {
         List<Changed> changed = new ArrayList<>();
-        try (StoreSession session = StoreSession.open(configuration, command.root.host().clock())) {
+        try (StoreSession session =
+                StoreSession.open(configuration, command.root.host().clock())) {
             for (int from = 0; from < names.size(); from += BATCH) {
                 List<String> batch = names.subList(from, Math.min(names.size(), from + BATCH));
                 changed.addAll(session.ask(servers -> Future.all(batch.stream()

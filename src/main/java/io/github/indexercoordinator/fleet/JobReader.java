@@ -87,7 +87,9 @@ final class JobReader {
         if (before == null || before.status().isCurrent()) {
             Ledger lastKnown =
                     before == null ? Ledger.NONE : before.status().lock().ledger();
-            entries.put(job.id(), new Entry(JobStatus.unread(job, lastKnown).withReadError(reason), Optional.empty(), clock.now()));
+            entries.put(
+                    job.id(),
+                    new Entry(JobStatus.unread(job, lastKnown).withReadError(reason), Optional.empty(), clock.now()));
         }
     }
 
@@ -187,6 +189,11 @@ final class JobReader {
                 .orElseGet(() -> history.runs().getOrDefault(job.id(), RunStats.NONE))
                 .including(ledger.last().info());
         return new JobStatus(
-                job, lock, runs, DueTime.of(job, runs, ledger.pause(), expectations.of(job.id())), missedAt, Optional.empty());
+                job,
+                lock,
+                runs,
+                DueTime.of(job, runs, ledger.pause(), expectations.of(job.id())),
+                missedAt,
+                Optional.empty());
     }
 }

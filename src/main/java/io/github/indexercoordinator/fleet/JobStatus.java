@@ -20,10 +20,16 @@ import java.util.Optional;
  * @param readError why the last read failed
  */
 public record JobStatus(
-        IndexerSettings settings, LockStatus lock, RunStats runs, Optional<DueTime> due, Optional<Instant> missedAt, Optional<String> readError) {
+        IndexerSettings settings,
+        LockStatus lock,
+        RunStats runs,
+        Optional<DueTime> due,
+        Optional<Instant> missedAt,
+        Optional<String> readError) {
     /** A status without expected or missed runs. */
     public static JobStatus of(IndexerSettings settings, LockStatus lock) {
-        return new JobStatus(settings, lock, RunStats.of(lock.ledger()), Optional.empty(), Optional.empty(), Optional.empty());
+        return new JobStatus(
+                settings, lock, RunStats.of(lock.ledger()), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The status of a job that no store answered for. */

@@ -11,15 +11,18 @@ import io.github.indexercoordinator.node.NodeVertx;
 import io.github.indexercoordinator.testing.Eventually;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /** A whole node but for the processes: holds many leases for half a minute and prints, as JSON, how that went. */
@@ -97,22 +100,34 @@ public final class ManyNode {
         return deployment;
     }
 
+    /** Counts events, because a trigger whose reply has timed out can still win its lock. */
     private void triggerAll() throws Exception {
-        Future.all(IntStream.range(0, ManyPart.HELD).mapToObj(this::trigger).toList())
-                .await(30, TimeUnit.SECONDS);
+        Set<String> held = ConcurrentHashMap.newKeySet();
+        Promise<Void> allHeld = Promise.promise();
+        vertx.eventBus().<JsonObject>localConsumer("indexer.events", event -> {
+            if ("lock-won".equals(event.body().getString("event"))) {
+                held.add(event.body().getString("indexer"));
+            }
+            if (held.size() == ManyPart.HELD) {
+                allHeld.tryComplete();
+            }
+        });
+        IntStream.range(0, ManyPart.HELD)
+                .forEach(number -> trigger(ManyPart.indexer(number), held).onFailure(allHeld::tryFail));
+        try {
+            allHeld.future().await(60, TimeUnit.SECONDS);
+        } catch (TimeoutException late) {
+            throw new IllegalStateException("only " + held.size() + " leases were acquired", late);
+        }
     }
 
-    private Future<Message<JsonObject>> trigger(int number) {
-        return vertx.eventBus()
-                .<JsonObject>request("indexer.trigger", ManyPart.indexer(number))
-                .compose(decision -> {
-                    if ("lock-won".equals(decision.body().getString("event"))) {
-                        return Future.succeededFuture(decision);
-                    }
-                    return "unavailable".equals(decision.body().getString("reason"))
-                            ? trigger(number) // a busy machine
-                            : Future.failedFuture("not won: " + decision.body().encode());
-                });
+    /** Repeats a trigger that an overloaded store has left undecided. */
+    private Future<Void> trigger(String job, Set<String> held) {
+        return vertx.eventBus().<JsonObject>request("indexer.trigger", job).compose(reply -> {
+            boolean undecided = reply.body().containsKey("error")
+                    || "unavailable".equals(reply.body().getString("reason"));
+            return undecided && !held.contains(job) ? trigger(job, held) : Future.succeededFuture();
+        });
     }
 
     private static long heap() {

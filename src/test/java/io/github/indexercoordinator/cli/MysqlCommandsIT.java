@@ -32,13 +32,16 @@ final class MysqlCommandsIT {
         try (StoreSession session = open(configuration)) {
             FleetStatus fleet = session.ask(servers -> {
                 // The first response is processed for longer than the timeout, as when classes load slowly.
-                Future<?> slow = servers.records().list("node").map(nodes -> new CompletableFuture<>()
-                        .completeOnTimeout(nodes, 1500, TimeUnit.MILLISECONDS)
-                        .join());
+                Future<?> slow = servers.records()
+                        .list("node")
+                        .map(nodes -> new CompletableFuture<>()
+                                .completeOnTimeout(nodes, 1500, TimeUnit.MILLISECONDS)
+                                .join());
                 Future<?> queued = Future.all(configuration.indexers().keySet().stream()
                         .map(servers.operations()::status)
                         .toList());
-                return Future.all(slow, queued).compose(read -> reading(configuration).read(servers));
+                return Future.all(slow, queued)
+                        .compose(read -> reading(configuration).read(servers));
             });
             assertThat(fleet.jobs()).hasSize(5).allMatch(JobStatus::isCurrent);
         }
@@ -52,7 +55,8 @@ final class MysqlCommandsIT {
             String alter = "ALTER TABLE " + configuration.mysql().orElseThrow().table()
                     + " ADD run_owner INT, ADD pending_mark INT";
             assertThat(run(folder, 0, "pause", "job0")).contains("paused");
-            Object unused = session.ask(servers -> servers.mysql().orElseThrow().link().query(alter));
+            Object unused =
+                    session.ask(servers -> servers.mysql().orElseThrow().link().query(alter));
         }
         assertThat(run(folder, 69, "status")).startsWith("could not read the state of 1 job: ");
         assertThat(run(folder, 3, "status", "--check")).startsWith("UNKNOWN: could not read the state of 1 job: ");
@@ -62,7 +66,8 @@ final class MysqlCommandsIT {
     void twoThousandJobsArePausedAndListed(@TempDir Path folder) throws Exception {
         int jobs = configure(folder, "many_jobs", 2000).indexers().size();
         assertThat(run(folder, 0, "pause", "--all")).hasLineCount(jobs);
-        assertThat(run(folder, 0, "status").lines().filter(line -> line.matches("job\\d+ +paused .*"))).hasSize(jobs);
+        assertThat(run(folder, 0, "status").lines().filter(line -> line.matches("job\\d+ +paused .*")))
+                .hasSize(jobs);
     }
 
     private static StoreSession open(Configuration configuration) throws Exception {
@@ -70,11 +75,13 @@ final class MysqlCommandsIT {
     }
 
     private static StatusReading reading(Configuration configuration) {
-        return new StatusReading(configuration, List.copyOf(configuration.indexers().keySet()));
+        return new StatusReading(
+                configuration, List.copyOf(configuration.indexers().keySet()));
     }
 
     private static String run(Path folder, int exitCode, String... arguments) throws Exception {
-        String[] line = Stream.concat(Stream.of("-c", "web1.yaml"), Stream.of(arguments)).toArray(String[]::new);
+        String[] line = Stream.concat(Stream.of("-c", "web1.yaml"), Stream.of(arguments))
+                .toArray(String[]::new);
         try (CoordinatorProcess command = CoordinatorProcess.start(folder, line)) {
             assertThat(command.exitCode()).as(command::err).isEqualTo(exitCode);
             return command.out();

@@ -103,7 +103,8 @@ final class SnapshotBuilder {
                 new Ledger(last, last.fence(), settled, Ledger.NONE.next(), pause, Map.of(), Map.of()));
         LockStatus lock =
                 new LockStatus("price", ledger, NOW.toEpochMilli() * 1000, Map.of("redis", holder), Map.of(), Map.of());
-        JobStatus status = new JobStatus(job, lock, runs, DueTime.of(job, runs, pause, expectation), Optional.empty(), Optional.empty());
+        JobStatus status = new JobStatus(
+                job, lock, runs, DueTime.of(job, runs, pause, expectation), Optional.empty(), Optional.empty());
         Membership members =
                 Membership.of(List.copyOf(nodes.values()), NOW, true).withSettings(settings);
         return new FleetSnapshot(
