@@ -60,12 +60,10 @@ final class RedlockIT {
             node.awaitReady();
         }
         // New servers have no vote before one ttl is over.
-        eventually(
-                "a run begins",
-                () -> "lock-won".equals(nodes.get(0).request("price", "long").getString("event")));
-        command = nodes.get(0).command("price");
         work.askOf(nodes);
         work.goesOn();
+        assertEquals("lock-won", nodes.get(0).request("price", "long").getString("event"));
+        command = nodes.get(0).command("price");
     }
 
     private static String uris(List<Integer> ports) {
