@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AddressesIT {
     @Test
     void connectsWithAnUnderscoreInTheHostAndAPlusInThePassword(@TempDir Path folder) throws Exception {
+        // Commands that ran in this JVM switch to the JDK resolver, which ignores the hosts given here.
+        System.clearProperty("vertx.disableDnsResolver");
         Vertx vertx = Vertx.vertx(new VertxOptions()
                 .setAddressResolverOptions(
                         new AddressResolverOptions().setHostsValue(Buffer.buffer("127.0.0.1 shop_store_1"))));
