@@ -4,6 +4,7 @@ import io.github.indexercoordinator.testing.CommandScript;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,8 @@ final class CliPart implements Bench.Part {
     public void measure(Site site, Report report) throws Exception {
         site.startNodes(BenchNodes.settings(site), "web1");
         String file = site.folder().resolve("web1.yaml").toString();
-        CommandScript with = new CommandScript(site.folder(), site.folder().resolve("cache"));
+        CommandScript with = new CommandScript(
+                site.folder(), Files.createDirectory(site.folder().resolve("cache")));
         CommandScript without = new CommandScript(site.folder(), Path.of("/dev/null"));
         call(with, List.of("-c", file, "status"));
         Eventually.eventually(
