@@ -28,11 +28,11 @@ final class TurnsStory {
 
     private void oneMoreRunFollows() throws Exception {
         narrator.act("With whenBusy: queue, any number of triggers during a run cause one more run");
-        trigger(Fleet.QUEUEING);
+        triggerWithId("import-1");
         events.next("lock-won");
         othersSkip("held");
-        trigger(Fleet.QUEUEING);
-        trigger(Fleet.QUEUEING);
+        triggerWithId("import-2");
+        triggerWithId("import-3");
         allWait("held", 2);
         events.next("released");
         check("queued".equals(events.next("lock-won").getString("reason")), "it follows");
@@ -66,6 +66,14 @@ final class TurnsStory {
 
     private void trigger(String indexer) throws Exception {
         redis.show("PUBLISH", "indexer:trigger", indexer);
+    }
+
+    /** Without an id, a node cannot tell a second message from a late delivery of the first. */
+    private void triggerWithId(String id) throws Exception {
+        redis.show(
+                "PUBLISH",
+                "indexer:trigger",
+                JsonObject.of("indexer", Fleet.QUEUEING, "id", id).encode());
     }
 
     private void allWait(String reason, int triggers) throws Exception {
