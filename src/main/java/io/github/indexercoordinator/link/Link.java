@@ -286,8 +286,8 @@ final class Link<S extends Link.Session> {
             backoff.reset();
         }
         if (!closed) {
-            tellDown(cause);
             retry();
+            tellDown(cause);
         }
     }
 
@@ -295,10 +295,11 @@ final class Link<S extends Link.Session> {
         if (closed) {
             return;
         }
+        // First, so that a listener that throws cannot prevent the reconnect.
+        retry();
         fail(cause.beforeSending());
         listener.attemptFailed(cause);
         tellDown(cause);
-        retry();
     }
 
     private void fail(LinkFailure cause) {

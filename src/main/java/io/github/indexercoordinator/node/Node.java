@@ -73,6 +73,7 @@ import io.github.indexercoordinator.trigger.redis.FirstBringers;
 import io.github.indexercoordinator.trigger.redis.RedisTriggerVerticle;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;
@@ -127,6 +128,9 @@ final class Node implements Readiness, StoreHealth.Listener {
     private final List<LiveOutputs> liveOutputs;
     private volatile boolean draining;
 
+    /** The stores connect on their own threads, and may report a change before the constructor has finished. */
+    private final Promise<Void> constructed = Promise.promise();
+
     Node(Vertx vertx, LiveConfiguration live, HostResources host) {
         this.vertx = vertx;
         this.live = live;
@@ -164,6 +168,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                         .map(server -> redisTriggers(server, intake(), bringers))
                         .toList();
         warnOfWhatIsMissing();
+        constructed.complete();
     }
 
     private void warnOfWhatIsMissing() {
@@ -260,14 +265,19 @@ final class Node implements Readiness, StoreHealth.Listener {
 
     @Override
     public void up(String store) {
-        events.publish(new StoreUp(host.wallClock().instant(), store), false);
-        readSuccesses();
-        IndexerVerticle.missedEvents(vertx.eventBus());
+        constructed.future().onSuccess(ready -> {
+            events.publish(new StoreUp(host.wallClock().instant(), store), false);
+            readSuccesses();
+            IndexerVerticle.missedEvents(vertx.eventBus());
+        });
     }
 
     @Override
     public void down(String store, String error) {
-        events.publish(new StoreDown(host.wallClock().instant(), store, error), false);
+        constructed
+                .future()
+                .onSuccess(
+                        ready -> events.publish(new StoreDown(host.wallClock().instant(), store, error), false));
     }
 
     void start() {
