@@ -17,6 +17,7 @@
     <archunit.version>1.4.2</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe-core.version>4.6.3</axe-core.version>
+    <classes.directory>${project.build.directory}/classes</classes.directory>
     <embedded-redis.version>1.4.4</embedded-redis.version>
     <errorprone.version>2.42.0</errorprone.version>
     <!-- Those that have a script of their own. -->
@@ -258,6 +259,14 @@
         <directory>src/main/php</directory>
       </resource>
     </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>src/tools/resources</directory>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -265,6 +274,9 @@
         <version>3.5.0</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+            </includes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
             </palantirJavaFormat>
@@ -354,6 +366,17 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/src/tools/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -363,6 +386,13 @@
           <outputFile>${project.build.directory}/test.classpath</outputFile>
         </configuration>
         <executions>
+          <execution>
+            <id>tool-classpath</id>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <phase>package</phase>
+          </execution>
           <execution>
             <id>old-mariadb</id>
             <goals>
@@ -417,6 +447,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
         <configuration>
+          <!-- The existing jar may come from the other classes directory. -->
+          <forceCreation>true</forceCreation>
           <excludes>
             <!-- Only the executable jar may take over Logback's configuration. -->
             <exclude>${logback.configurator}</exclude>
@@ -493,5 +525,37 @@
         </configuration>
       </plugin>
     </plugins>
+    <outputDirectory>${classes.directory}</outputDirectory>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- -Dquick builds the jars without tests, static analysis or the format check. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- Separate, so that a full build never accepts classes that were not analyzed. -->
+        <classes.directory>${project.build.directory}/quick/classes</classes.directory>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <compilerArgs combine.self="override" />
+              <annotationProcessorPaths combine.self="override" />
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 
 /**
  * Records the fixtures in {@code src/test/releases} from real nodes of each release. After changing {@link Scenario},
- * run {@code scripts/from-tests io.github.indexercoordinator.compatibility.RecordFixtures}.
+ * run {@code scripts/run-tool io.github.indexercoordinator.compatibility.RecordFixtures}.
  */
 public final class RecordFixtures {
     private RecordFixtures() {}

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.Signal;
 import java.io.BufferedReader;
 import java.io.IOException;

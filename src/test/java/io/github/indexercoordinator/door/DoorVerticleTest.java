@@ -15,6 +15,7 @@ import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.ThisUser;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
+import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.time.SystemBootClock;
 import io.vertx.core.Vertx;

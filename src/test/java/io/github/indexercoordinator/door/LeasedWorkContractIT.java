@@ -9,6 +9,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.Signal;
 import java.io.IOException;
 import java.nio.file.Files;

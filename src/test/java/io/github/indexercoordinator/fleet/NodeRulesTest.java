@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.doctor.Finding;
 import io.github.indexercoordinator.doctor.NodeChecks;
+import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

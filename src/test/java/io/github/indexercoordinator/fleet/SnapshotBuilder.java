@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;

@@ -1,0 +1,107 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three nodes with default timeouts under a global read lock. {@code -Dbackup.seconds=300} holds it for longer. */
+@Tag("slow")
+final class BackupLockIT {
+    private static final Duration LOCKED_FOR = Duration.ofSeconds(Long.getLong("backup.seconds", 8));
+    private static final int NODES = 3;
+    private static final int SESSIONS_PER_NODE = 2;
+
+    private final Vertx vertx = Vertx.vertx();
+
+    @AfterEach
+    void close() {
+        answer(vertx.close());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MariaDB", "MySQL 8.4"})
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void sessionsStayBoundedWhileJobsRunOnRedis(String product) throws Exception {
+        try (MariadbProcess server = product.equals("MariaDB") ? new MariadbProcess() : MariadbProcess.mysql84();
+                RedisProcess redis = new RedisProcess().start();
+                MysqlProbe backup = new MysqlProbe(vertx, server.start().uri("shop"))) {
+            Fleet fleet = new Fleet(redis);
+            try {
+                List<Node> nodes = fleet.start(
+                        NODES,
+                        "mysql: { uri: '%s' }%n".formatted(server.uri("shop"))
+                                + Fleet.settings("10s", "price", "long"));
+                awaitMysqlGauge(nodes, 1);
+                nodes.get(0).request("long", "before");
+                backup.tell("FLUSH TABLES WITH READ LOCK");
+                awaitMysqlGauge(nodes, 0);
+                long recoveries = mysqlRecoveries(nodes);
+
+                int peak = peakSessionsWhileRunningJobs(nodes, backup);
+
+                System.out.printf(
+                        "%s: at most %d sessions, %d runs%n", product, peak, fleet.count("released", "price"));
+                // A session that is being closed can still be listed beside its successor.
+                assertThat(peak).isLessThanOrEqualTo(NODES * (SESSIONS_PER_NODE + 1));
+                assertThat(mysqlRecoveries(nodes)).isEqualTo(recoveries);
+                backup.tell("UNLOCK TABLES");
+                awaitMysqlGauge(nodes, 1);
+                assertThat(run(nodes.get(1), "after")).containsExactly("redis", "mysql");
+                assertThat(fleet.count("lock-lost", "long")).isZero();
+            } finally {
+                fleet.stop();
+            }
+        }
+    }
+
+    private static int peakSessionsWhileRunningJobs(List<Node> nodes, MysqlProbe backup) throws Exception {
+        long end = System.nanoTime() + LOCKED_FOR.toNanos();
+        EventLog holder = nodes.get(0).events();
+        int peak = 0;
+        for (int round = 0; System.nanoTime() < end; round++) {
+            assertThat(run(nodes.get(round % NODES), "round-" + round)).containsExactly("redis");
+            peak = Math.max(peak, backup.others().size());
+            holder.await(holder.count("heartbeat", "long") + 2, "heartbeat", "long");
+        }
+        return peak;
+    }
+
+    /** Runs a job to its end, and returns the stores that held its lock. */
+    private static JsonArray run(Node node, String triggerId) throws Exception {
+        int earlier = node.events().count("released", "price");
+        JsonObject decision = node.request("price", triggerId);
+        assertThat(decision.getString("event")).as(decision.encode()).isEqualTo("lock-won");
+        node.command("price").exit(0);
+        node.events().await(earlier + 1, "released", "price");
+        return decision.getJsonArray("stores");
+    }
+
+    private static long mysqlRecoveries(List<Node> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.events().of("store-up", null).stream())
+                .filter(event -> event.getString("store").equals("mysql"))
+                .count();
+    }
+
+    private static void awaitMysqlGauge(List<Node> nodes, int value) throws Exception {
+        String sample = "indexer_store_up{store=\"mysql\"} " + value;
+        for (Node node : nodes) {
+            eventually(sample, () -> node.http("GET", "/metrics").body().contains(sample));
+        }
+    }
+}

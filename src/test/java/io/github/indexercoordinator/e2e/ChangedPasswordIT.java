@@ -1,0 +1,89 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import ch.qos.logback.classic.Level;
+import io.github.indexercoordinator.link.RedisLink;
+import io.github.indexercoordinator.testing.LogCapture;
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.RedisProbe;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.Vertx;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A password is changed in the server and in its file, as Vault and its like do it, while a run is under way. */
+final class ChangedPasswordIT {
+    private final Vertx vertx = Vertx.vertx();
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private Path folder;
+
+    @AfterEach
+    void stop() {
+        answer(vertx.close());
+    }
+
+    @Test
+    void ofRedis() throws Exception {
+        try (RedisProcess redis = new RedisProcess().start()) {
+            RedisProbe probe = new RedisProbe(vertx, redis.uri());
+            probe.tell("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
+            aRunGoesOn(
+                    "redis: { uris: [\"%s\"], username: node, passwordFile: %s }".formatted(redis.uri(), "%s"), () -> {
+                        probe.tell("acl", "setuser", "node", "resetpass", ">two");
+                        return probe.tell("client", "kill", "user", "node");
+                    });
+        }
+    }
+
+    @Test
+    void ofMysql() throws Exception {
+        String uri = MariadbProcess.shared().uri("passwords");
+        try (MysqlProbe probe = new MysqlProbe(vertx, uri)) {
+            probe.tell(
+                    "CREATE OR REPLACE USER node@'127.0.0.1' IDENTIFIED BY 'one'; GRANT ALL ON *.* TO node@'127.0.0.1'");
+            aRunGoesOn(
+                    "redis: { topology: none }%nmysql: { uri: \"%s\", passwordFile: %s }"
+                            .formatted(uri.replace("//test@", "//node@"), "%s"),
+                    () -> {
+                        probe.tell("ALTER USER node@'127.0.0.1' IDENTIFIED BY 'two'");
+                        probe.killOthers();
+                        return "";
+                    });
+        }
+    }
+
+    private void aRunGoesOn(String store, Callable<?> change) throws Exception {
+        Path password = Files.writeString(folder.resolve("password"), "one\n");
+        Node node = new Node(
+                Fleet.configuration("web1", store.formatted(password) + "\n" + Fleet.settings("20s", "price")));
+        try (LogCapture log = new LogCapture(RedisLink.class.getPackageName())) {
+            node.deploy();
+            node.awaitReady();
+            node.request("price", "t-1");
+            Files.delete(password);
+            change.call();
+            eventually(
+                    "the missing file is named",
+                    () -> log.messages(Level.ERROR).stream()
+                            .anyMatch(line -> line.contains(": " + password + " does not exist")));
+            Files.writeString(password, "two\n");
+            int beats = node.events().count("heartbeat", "price");
+            node.events().await(beats + 1, "heartbeat", "price");
+            node.awaitReady();
+            node.command("price").exit(0);
+            assertEquals("succeeded", node.events().first("released", "price").getString("outcome"));
+        } finally {
+            node.stop();
+        }
+    }
+}

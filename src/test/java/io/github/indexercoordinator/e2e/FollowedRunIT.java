@@ -1,0 +1,141 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.indexercoordinator.cli.CommandLines;
+import io.github.indexercoordinator.cli.HostParts;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.ScriptedLauncher;
+import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
+import io.github.indexercoordinator.time.SystemBootClock;
+import io.vertx.core.Future;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** {@code trigger --wait} and the nodes that run, repeat and end what it waits for. */
+final class FollowedRunIT {
+    private static final String SETTINGS = Fleet.settings("3s", "price");
+
+    private final RedisProcess redis = new RedisProcess();
+    private final StringWriter said = new StringWriter();
+    private Fleet fleet = new Fleet(redis);
+
+    @BeforeEach
+    void start() throws Exception {
+        redis.start();
+        fleet = new Fleet(redis);
+        fleet.start(3, SETTINGS);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        fleet.stop();
+        redis.close();
+    }
+
+    @Test
+    void aRunThatIsHandedOffIsFollowed() throws Exception {
+        CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
+        Node first = fleet.holder("price");
+        Command command = first.command("price");
+        eventually("the others have skipped it", () -> fleet.count("skipped", "price") == 2);
+        Future<Void> stopping = first.undeploy();
+        answer(command.stopped());
+        command.exit(143);
+        answer(stopping);
+        fleet.holder("price").command("price").exit(0);
+        assertEquals(0, waiting.get(30, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aDeadNodesRunIsFollowed() throws Exception {
+        CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
+        Node first = fleet.holder("price");
+        Command command = first.command("price");
+        String owner = first.events().first("lock-won", "price").getString("owner");
+        fleet.cut(first);
+        answer(command.stopped());
+        command.exit(143);
+        fleet.holderBut("price", owner).command("price").exit(3);
+        assertEquals(1, waiting.get(30, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aSecondWaitOfTheSameIdIsToldTheSame() throws Exception {
+        CompletableFuture<Integer> one = type("trigger", "price", "--wait", "--id", "t-1");
+        Command command = fleet.holder("price").command("price");
+        CompletableFuture<Integer> other = type("trigger", "price", "--wait", "--id", "t-1");
+        eventually("all have heard both", () -> fleet.count("skipped", "price") == 5);
+        command.exit(0);
+        assertEquals(0, one.get(30, TimeUnit.SECONDS));
+        assertEquals(0, other.get(30, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aRevokedRunIsLost() throws Exception {
+        CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
+        Command command = fleet.holder("price").command("price");
+        assertEquals(0, type("release", "price", "--force").get(30, TimeUnit.SECONDS));
+        answer(command.stopped());
+        assertEquals(76, waiting.get(30, TimeUnit.SECONDS));
+        command.exit(143);
+    }
+
+    @Test
+    void itsOutputIsFollowedFromAnywhere() throws Exception {
+        CompletableFuture<Integer> following = type("logs", "price", "--follow");
+        eventually("it waits", () -> said.toString().contains("waiting for its next run"));
+        fleet.trigger("price", "t-1");
+        Command command = fleet.holder("price").command("price");
+        command.print("one with not-a-secret");
+        eventually("the line is there", () -> said.toString().contains("one with ***\n"));
+        command.print("two");
+        command.exit(0);
+        assertEquals(0, following.get(30, TimeUnit.SECONDS));
+        assertTrue(
+                said.toString().matches("(?s).*one with \\*{3}\ntwo\n\\S+ web\\d: price succeeded .*"), said::toString);
+
+        said.getBuffer().setLength(0);
+        assertEquals(0, type("logs", "price").get(30, TimeUnit.SECONDS));
+        assertTrue(said.toString().startsWith("one with ***\ntwo\n"), said::toString);
+    }
+
+    @Test
+    void whatARunPrintsIsPartOfItsStatus() throws Exception {
+        fleet.trigger("price", "t-1");
+        Node node = fleet.holder("price");
+        Command command = node.command("price");
+        command.print("waiting for the lock of /media");
+        assertEquals(0, type("status", "price").get(30, TimeUnit.SECONDS));
+        assertTrue(
+                said.toString()
+                        .matches(
+                                "(?s).*\nprice is running on web\\d; no output for \\d+ s:\n  waiting for the lock of /media\n.*"),
+                said::toString);
+        assertEquals(0, type("logs", "price").get(30, TimeUnit.SECONDS));
+        assertTrue(said.toString().contains("Still running, with no output for "), said::toString);
+        command.exit(0);
+        node.events().first("released", "price");
+    }
+
+    private CompletableFuture<Integer> type(String... words) throws Exception {
+        Configuration configuration =
+                Fleet.configuration("cli", "redis: { uris: [\"%s\"] }%n".formatted(redis.uri()) + SETTINGS);
+        HostParts host = new HostParts(SystemBootClock.ofThisHost(), Map.of(), ScriptedLauncher::new);
+        PrintWriter out = new PrintWriter(said, true);
+        return CompletableFuture.supplyAsync(() -> CommandLines.create(named -> configuration, node -> 0, host)
+                .setOut(out)
+                .setErr(out)
+                .execute(words));
+    }
+}

@@ -1,0 +1,175 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.Installation;
+import io.github.indexercoordinator.magento.MagentoInstallations;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.PhpShop;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes with {@code magento.indexCron}, on a shop whose database is on a Unix socket. */
+@Tag("slow")
+final class IndexCronIT {
+    private static final String PRICE = "catalog_product_price";
+    private static final String CRON = "index_cron";
+
+    private final RedisProcess redis = new RedisProcess();
+    private final List<Node> nodes = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private PhpShop shop;
+
+    @BeforeEach
+    void open(@TempDir Path root) throws Exception {
+        shop = PhpShop.open("index_cron", root);
+        redis.start();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (Node node : nodes) {
+            node.stop();
+        }
+        redis.close();
+    }
+
+    /** The schedule is rare, so that every run in a test has a known cause. */
+    private Path configure(String name, String more) throws IOException {
+        return Files.writeString(shop.root().resolve(name + ".yaml"), """
+        node: %s
+        http: { port: 0, token: not-a-secret }
+        redis: { uris: ["%s"] }
+        magento: { root: ., indexCron: true, watch: 1s }
+        indexers:
+          index_cron: { schedule: "0 0 29 2 *" }
+          catalog_product_price: { group: catalog }
+          cataloginventory_stock: { group: catalog }
+          customer_grid: {}
+        %s
+        """.formatted(name, redis.uri(), more));
+    }
+
+    @CanIgnoreReturnValue
+    private Node start(String name) throws Exception {
+        MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", shop.root(), false);
+        Node node =
+                Node.withProcesses(new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> name, installations)
+                        .load(configure(name, "")));
+        nodes.add(node);
+        node.deploy();
+        node.awaitReady();
+        return node;
+    }
+
+    private CoordinatorProcess command(String more, String arguments) throws IOException {
+        return CoordinatorProcess.start(shop.root(), ("-c " + configure("cli", more) + " " + arguments).split(" "));
+    }
+
+    private void awaitTrace(String line) throws Exception {
+        eventually(line, () -> shop.trace().contains(line));
+    }
+
+    @Test
+    void changeTriggersOneRunThatStaysOutOfTheSharedHistory() throws Exception {
+        Node node = start("web1");
+        start("web2");
+        shop.change("grid_view", 7);
+        awaitTrace("purge grid_7");
+        eventually(
+                "the run is recorded",
+                () -> node.http("GET", "/api/history?indexer=" + CRON).body().contains("succeeded"));
+        assertThat(shop.trace())
+                .containsOnlyOnce("cron/index/indexer_update_all_views")
+                .doesNotContain("clean grid_view");
+        assertThat(node.http("GET", "/api/history").body()).doesNotContain("changelog");
+    }
+
+    @Test
+    void abandonedReindexIsRebuiltAndExtensionJobsRunSeparately() throws Exception {
+        shop.setStatus(PRICE, "working");
+        shop.set("application-lock", "free");
+        shop.set("schedule-first", "* * * * *");
+        Node node = start("web1");
+        node.request(CRON, "minute");
+        assertThat(node.events().first("released", PRICE).getString("outcome")).isEqualTo("succeeded");
+        assertThat(node.events().first("released", "index_cron_extensions").getString("outcome"))
+                .isEqualTo("succeeded");
+        assertThat(shop.trace()).contains("purge all_" + PRICE, "cron/index/first");
+    }
+
+    @Test
+    void killedViewWithADifferentNameIsRepaired() throws Exception {
+        shop.set("fault-grid_view", "kill");
+        shop.change("grid_view", 7);
+        JsonObject released = start("web1").events().first("released", CRON);
+        assertThat(released.getJsonArray("repaired")).containsExactly("customer_grid");
+        assertThat(shop.trace()).contains("purge grid_7");
+    }
+
+    @Test
+    void stuckIndexersAndIndexersWithoutAJobAreProblems() throws Exception {
+        shop.database().tell("UPDATE m2_indexer_state SET updated = '2020-01-01'");
+        shop.setStatus("customer_grid", "working");
+        shop.setStatus("catalogrule_rule", "invalid");
+        Node node = start("web1");
+        node.request(CRON, "minute");
+        eventually(
+                "the setup is reported",
+                () -> node.http("GET", "/api/status").body().contains("magento-setup"));
+        assertThat(node.http("GET", "/api/status").body())
+                .contains(
+                        "view-stuck",
+                        "indexer:reset customer_grid",
+                        "index-invalid",
+                        "these indexes: catalogrule_rule");
+    }
+
+    @Test
+    void missingDatabaseIsNeverSilent() throws Exception {
+        Files.writeString(
+                shop.root().resolve("app/etc/env.php"),
+                "<?php return ['db' => ['connection' => ['default' => ['host' => '']]]];");
+        try (CoordinatorProcess resume = command("", "resume " + PRICE)) {
+            assertThat(resume.exitCode()).isZero();
+            assertThat(resume.err()).contains(Installation.NO_DATABASE);
+        }
+        try (CoordinatorProcess doctor = command("mysql: { uri: '' }", "doctor")) {
+            assertThat(doctor.exitCode()).isNotZero();
+            assertThat(doctor.out()).contains("cannot rebuild invalid indexes");
+            assertThat(doctor.err()).doesNotContain(Installation.NO_DATABASE);
+        }
+    }
+
+    @Test
+    void deploymentRecipeWaitsForIndexCron() throws Exception {
+        assertThat(Files.readString(Path.of("docs/magento.md"))).contains("exec --all --wait=");
+        shop.set("fault-" + PRICE, "hold");
+        shop.change(PRICE, 7);
+        start("web1");
+        awaitTrace("index catalog_product_price 7");
+        try (CoordinatorProcess early = command("", "exec --all --wait=1s -- true")) {
+            assertThat(early.exitCode()).as(early.err()).isEqualTo(124);
+        }
+        try (CoordinatorProcess deploy = command("", "exec --all --wait=2m -- grep -q purge var/trace")) {
+
+            shop.set("release", "now");
+            assertThat(deploy.exitCode()).as(deploy.err()).isZero();
+        }
+    }
+}

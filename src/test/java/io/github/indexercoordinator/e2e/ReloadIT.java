@@ -1,0 +1,213 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.Installation;
+import io.github.indexercoordinator.testing.NodeProcess;
+import io.github.indexercoordinator.testing.Program;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.ScriptedLauncher;
+import io.github.indexercoordinator.testing.Signal;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node's jobs change while it works. */
+final class ReloadIT {
+    @TempDir
+    Path folder;
+
+    private final RedisProcess redis = new RedisProcess();
+    private final SetClock clock = new SetClock("2026-11-30T02:09:30Z");
+    private final Map<String, Optional<String>> discovered = new LinkedHashMap<>();
+    private final List<Node> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() throws Exception {
+        try (redis) {
+            for (Node node : nodes) {
+                node.stop();
+            }
+        }
+    }
+
+    @Test
+    void runningJobKeepsItsSettingsAndTheQueuedRunGetsTheNewOnes() throws Exception {
+        Node node = start("indexers: { a: { env: { V: old } }, removed: {} }");
+        node.request("a", "1");
+        ScriptedLauncher.Command first = node.command("a");
+
+        reload(node, "indexers: { a: { env: { V: new }, whenBusy: queue, group: g }, added: {} }");
+
+        assertThat(node.request("a", "2").getString("event")).isEqualTo("queued");
+        assertThat(node.request("added", "1").getString("event")).isEqualTo("lock-won");
+        for (String path : List.of("/metrics", "/api/indexers", "/api/locks", "/api/overview", "/api/status")) {
+            eventually(path + " lists the current jobs", () -> {
+                String body = node.http("GET", path).body();
+                return body.contains("\"added\"") && !body.contains("\"removed\"");
+            });
+        }
+        assertThat(first.stopped().isComplete()).isFalse();
+        first.exit(0);
+        assertThat(node.command("a").command().environment()).containsEntry("V", "new");
+        assertThat(redis.ask("get", "indexer_lock:group.g")).contains("web1");
+    }
+
+    @Test
+    void removedJobFinishesItsRunAndCanReturn() throws Exception {
+        Node node = start("indexers: { a: {} }");
+        node.request("a", "1");
+        ScriptedLauncher.Command run = node.command("a");
+        reload(node, "");
+        reload(node, "indexers: { a: {} }");
+        assertThat(node.request("a", "2").getString("reason")).isEqualTo("held");
+        reload(node, "");
+        assertThat(node.http("GET", "/api/indexers/a").statusCode()).isEqualTo(404);
+
+        run.exit(0);
+
+        assertThat(node.events().first("released", "a").getString("outcome")).isEqualTo("succeeded");
+        eventually(
+                "its meters are removed",
+                () -> !node.http("GET", "/metrics").body().contains("indexer=\"a\""));
+        reload(node, "indexers: { a: {} }");
+        assertThat(node.request("a", "3").getString("event")).isEqualTo("lock-won");
+    }
+
+    @Test
+    void noTriggerOrSlotIsLostDuringReloads() throws Exception {
+        Node node = start("indexers: { a: {} }");
+        node.working(command -> command.exit(0));
+        for (int i = 1; i <= 20; i++) {
+            node.publish(new JsonObject().put("indexer", "a").put("id", "t" + i).encode());
+            reload(node, "indexers: { a: { timeout: " + i + "h }, b: { schedule: '* * * * *' } }");
+            assertThat(node.events().await(i, "released", "a")).hasSize(i);
+        }
+        clock.set("2026-11-30T02:10:00Z");
+        reload(node, "indexers: { b: { schedule: '*/5 * * * *' } }");
+        assertThat(node.events().first("lock-won", "b").getString("triggerId")).isEqualTo("2026-11-30T02:10Z");
+    }
+
+    @Test
+    void socketKeepsItsLocksAndKnowsNewJobs() throws Exception {
+        Node node = start("door: { socket: door }\nindexers: { a: {} }");
+        try (Program holder = new Program(folder.resolve("door"));
+                Program other = new Program(folder.resolve("door"))) {
+            assertThat(holder.ask("lock 0 a")).startsWith("ok");
+            reload(node, "door: { socket: door }\nindexers: { b: {} }");
+            assertThat(holder.ask("held")).startsWith("ok");
+            assertThat(other.ask("lock 0 b")).startsWith("ok");
+            assertThat(redis.ask("get", "indexer_lock:b")).contains("web1");
+            assertThat(holder.ask("unlock")).startsWith("ok");
+        }
+    }
+
+    @Test
+    void discoveryAddsIndexersToABusyNodeButIgnoresFileEdits() throws Exception {
+        String magento = "magento: { root: shop, discover: true }\n";
+        Node node = start(magento + "indexers: { a: { command: [job] } }");
+        node.request("a", "1");
+        ScriptedLauncher.Command run = node.command("a");
+        write(magento + "indexers: { edited: {} }");
+        discovered.put("feed", Optional.empty());
+
+        node.reloader().rediscover(loader());
+
+        assertThat(node.http("GET", "/api/indexers").body())
+                .contains("\"a\"", "\"feed\"")
+                .doesNotContain("edited");
+        assertThat(run.stopped().isComplete()).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    void sighupReloadsAndReportsWhatItCouldNotApply() throws Exception {
+        NodeProcess node = NodeProcess.start(
+                "web1", folder, "redis: { uris: '" + redis.start().uri() + "' }\n");
+        try {
+            node.awaitReady();
+            String original = Files.readString(folder.resolve("web1.yaml"));
+            sighup(node, original + "indexers: [", status -> status.contains("reload-failed"));
+            sighup(
+                    node,
+                    original + "history: { keep: 1d }\nindexers: { added: {} }",
+                    status -> status.contains("restart-required")
+                            && status.contains("history.keep")
+                            && status.contains("\"added\"")
+                            && !status.contains("reload-failed"));
+            sighup(
+                    node,
+                    original,
+                    status -> new JsonObject(status).getJsonArray("problems").isEmpty());
+        } finally {
+            node.process().destroy();
+        }
+        assertThat(node.awaitExit()).isZero();
+    }
+
+    private void sighup(NodeProcess node, String yaml, Predicate<String> expected) throws Exception {
+        Files.writeString(folder.resolve("web1.yaml"), yaml);
+        Signal.send("HUP", node.process().pid());
+        URI status = URI.create("http://127.0.0.1:" + node.port() + "/api/status");
+        eventually("the status reflects " + yaml, Duration.ofSeconds(30), () -> {
+            try (InputStream body = status.toURL().openStream()) {
+                return expected.test(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        });
+    }
+
+    private Node start(String yaml) throws Exception {
+        redis.start();
+        write(yaml);
+        Node node = new Node(loader().load(Path.of("c.yaml")), clock);
+        nodes.add(node);
+        node.deploy();
+        node.awaitReady();
+        return node;
+    }
+
+    private void reload(Node node, String yaml) throws IOException {
+        write(yaml);
+        node.reloader().reload(loader());
+    }
+
+    private void write(String yaml) throws IOException {
+        Files.writeString(
+                folder.resolve("c.yaml"),
+                "http: { port: 0, token: test }\nredis: { uris: '" + redis.uri() + "' }\n" + yaml);
+    }
+
+    private ConfigurationLoader loader() {
+        return new ConfigurationLoader(
+                Map.of(),
+                folder,
+                List.of(),
+                () -> "web1",
+                (root, discover) -> new Installation(
+                        root,
+                        Optional.empty(),
+                        "",
+                        List.of(),
+                        List.of("bin/magento"),
+                        discovered,
+                        Map.of(),
+                        List.of()));
+    }
+}

@@ -1,0 +1,119 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Asks each node for short runs again and again, does their work, and sees whether two overlap and whether each trigger that was not
+ * refused has had its run.
+ */
+final class SteadyWork implements Consumer<Command>, AutoCloseable {
+    private static final int WORK_MS = 20;
+    private static final int PAUSE_MS = 30;
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4);
+    private final List<String> indexers;
+    private final Map<String, Command> running = new ConcurrentHashMap<>();
+    private final List<String> overlaps = new CopyOnWriteArrayList<>();
+    private final Map<String, Long> lastCompleted = new ConcurrentHashMap<>();
+    private final Map<String, Asked> unanswered = new ConcurrentHashMap<>();
+    private volatile boolean asking = true;
+
+    /** A trigger that leads to a run that begins after this moment. */
+    private record Asked(String indexer, long at) {}
+
+    /** @param indexers with {@code whenBusy: queue}; the commands of others are left to the test */
+    SteadyWork(String... indexers) {
+        this.indexers = List.of(indexers);
+    }
+
+    @Override
+    public void accept(Command command) {
+        String indexer = command.command().environment().getOrDefault("INDEXER_ID", "");
+        if (indexers.contains(indexer)) {
+            long begun = System.nanoTime();
+            if (running.putIfAbsent(indexer, command) != null) {
+                overlaps.add(indexer);
+            }
+            command.stopped().onSuccess(told -> end(indexer, command, 143));
+            var unused = threads.schedule(
+                    () -> {
+                        if (end(indexer, command, 0)) {
+                            lastCompleted.merge(indexer, begun, Math::max);
+                        }
+                    },
+                    WORK_MS,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @CanIgnoreReturnValue
+    private boolean end(String indexer, Command command, int code) {
+        boolean first = running.remove(indexer, command);
+        command.exit(code);
+        return first;
+    }
+
+    /** Begins to ask. */
+    void askOf(List<Node> nodes) {
+        nodes.forEach(node -> ask(node, 0));
+    }
+
+    private void ask(Node node, int number) {
+        String indexer = indexers.get(number % indexers.size());
+        String id = node.name() + "-" + number;
+        unanswered.put(id, new Asked(indexer, System.nanoTime()));
+        JsonObject decision = node.request(indexer, id);
+        if ("unavailable".equals(decision.getString("reason"))) {
+            unanswered.remove(id);
+        }
+        if (asking) {
+            var unused = threads.schedule(() -> ask(node, number + 1), PAUSE_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Returns once every indexer has completed a run that began after now. */
+    void goesOn() throws Exception {
+        long now = System.nanoTime();
+        eventually("work goes on", LIMIT, () -> indexers.stream().allMatch(indexer -> completedSince(indexer, now)));
+    }
+
+    private boolean completedSince(String indexer, long moment) {
+        return lastCompleted.getOrDefault(indexer, moment) - moment > 0;
+    }
+
+    /** Asks no more, and returns once every trigger has had its run; no two may have overlapped. */
+    void check() throws Exception {
+        settle();
+        assertEquals(List.of(), overlaps);
+    }
+
+    /** Asks no more, and returns once every trigger has had its run. */
+    void settle() throws Exception {
+        asking = false;
+        eventually("every trigger has had its run", LIMIT, () -> {
+            unanswered.values().removeIf(asked -> completedSince(asked.indexer(), asked.at()));
+            return unanswered.isEmpty();
+        });
+    }
+
+    @Override
+    public void close() {
+        asking = false;
+        threads.shutdownNow();
+    }
+}

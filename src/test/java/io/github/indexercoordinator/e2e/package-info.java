@@ -1,0 +1,5 @@
+/** End-to-end tests: whole nodes against real lock stores. */
+@NullMarked
+package io.github.indexercoordinator.e2e;
+
+import org.jspecify.annotations.NullMarked;
