@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.link.ClosedFiles;
+import io.github.indexercoordinator.link.PacedAccepts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -31,7 +31,7 @@ final class CommandLoop implements AutoCloseable {
         System.setProperty("vertx.disableDnsResolver", "true");
         // And that without a memory, for a server's address may move while a long command works.
         System.setProperty("sun.net.inetaddr.ttl", "0");
-        vertx = ClosedFiles.vertx(
+        vertx = PacedAccepts.vertx(
                 new VertxOptions()
                         .setEventLoopPoolSize(1 + connectionLoops)
                         .setWorkerPoolSize(1)

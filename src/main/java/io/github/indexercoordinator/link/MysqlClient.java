@@ -73,7 +73,9 @@ final class MysqlClient {
     }
 
     Future<SqlConnection> logIn() {
-        return pool.getConnection().timeout(connectMillis, TimeUnit.MILLISECONDS);
+        return pool.getConnection()
+                .timeout(connectMillis, TimeUnit.MILLISECONDS)
+                .map(LocalInfileGuard::protect);
     }
 
     /** Never fails, and may be repeated. */

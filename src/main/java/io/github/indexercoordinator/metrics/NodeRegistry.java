@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.metrics;
 
-import io.github.indexercoordinator.link.ClosedFiles;
+import io.github.indexercoordinator.link.PacedAccepts;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -54,7 +54,7 @@ public final class NodeRegistry {
         MicrometerMetricsOptions metrics = new MicrometerMetricsOptions()
                 .setEnabled(true)
                 .setLabels(EnumSet.of(Label.HTTP_ROUTE, Label.HTTP_CODE, Label.POOL_TYPE, Label.EB_SIDE));
-        return ClosedFiles.vertx(options.setMetricsOptions(metrics), new MicrometerMetricsFactory(registry));
+        return PacedAccepts.vertx(options.setMetricsOptions(metrics), new MicrometerMetricsFactory(registry));
     }
 
     /** All meters in the text format of Prometheus; takes a while where there are thousands. */

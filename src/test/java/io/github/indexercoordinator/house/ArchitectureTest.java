@@ -101,6 +101,15 @@ final class ArchitectureTest {
                     .or(assignableTo(RedisConnection.class)));
 
     @ArchTest
+    static final ArchRule onlyMysqlClientOpensMysqlConnections = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.link\\.(MysqlClient|LocalInfileGuard)(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io\\.vertx\\.(my)?sqlclient\\..*(Pool|Builder|Driver|Factory|Options|MySQLConnection).*")
+            .because("MysqlClient installs the guard against file requests");
+
+    @ArchTest
     static final ArchRule oneWayOfLogging =
             noClasses().should().dependOnClassesThat().resideInAPackage("java.util.logging..");
 

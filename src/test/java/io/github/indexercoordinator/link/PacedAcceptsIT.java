@@ -22,7 +22,7 @@ class PacedAcceptsIT {
 
     @Test
     void whileTheFirstIsLookedAtTheOthersWaitWithTheKernel() throws Exception {
-        Vertx vertx = ClosedFiles.vertx(new VertxOptions(), null);
+        Vertx vertx = PacedAccepts.vertx(new VertxOptions(), null);
         CompletableFuture<Void> allAreThere = new CompletableFuture<>();
         CompletableFuture<Long> taken = new CompletableFuture<>();
         List<Socket> clients = new ArrayList<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which restarts of a real Redis count as a possible loss of data. The connection uses its Unix socket. */
 final class ServerRunIT {
-    private final Vertx vertx = ClosedFiles.vertx(new VertxOptions(), null);
+    private final Vertx vertx = PacedAccepts.vertx(new VertxOptions(), null);
     private final ServerRun run = new ServerRun(false, "marker");
 
     @TempDir

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Base64;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /**
  * A certificate that vouches for itself, as PEM files, made by the JDK's own keytool.
@@ -14,7 +16,7 @@ import java.util.Base64;
 public record SelfSigned(Path certificate, Path key) {
     private static final char[] PASSWORD = "changeit".toCharArray();
 
-    /** Makes one for a host name, in a folder of the test. */
+    /** Makes one for a host name or an IPv4 address, in a folder of the test. */
     public static SelfSigned of(String host, Path folder) throws Exception {
         Path store = folder.resolve(host + ".p12");
         Process keytool = new ProcessBuilder(
@@ -28,7 +30,7 @@ public record SelfSigned(Path certificate, Path key) {
                         "-dname",
                         "CN=" + host,
                         "-ext",
-                        "san=dns:" + host,
+                        (host.matches("[0-9.]+") ? "san=ip:" : "san=dns:") + host,
                         "-validity",
                         "2",
                         "-storetype",
@@ -43,6 +45,20 @@ public record SelfSigned(Path certificate, Path key) {
             throw new IllegalStateException("keytool failed");
         }
         return written(host, store, folder);
+    }
+
+    /** The certificate and its key as a PKCS #12 file with the password {@code changeit}. */
+    public Path keyStore() {
+        return Path.of(key.toString().replaceFirst("key$", "p12"));
+    }
+
+    /** For a server that presents this certificate. */
+    public SSLContext serverContext() throws Exception {
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(KeyStore.getInstance(keyStore().toFile(), PASSWORD), PASSWORD);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
     }
 
     private static SelfSigned written(String host, Path store, Path folder) throws Exception {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,7 +21,8 @@ public final class CoordinatorProcess implements AutoCloseable {
     private final Path out;
     private final Path err;
 
-    private CoordinatorProcess(Path directory, List<String> arguments) throws IOException {
+    private CoordinatorProcess(Path directory, Consumer<ProcessBuilder> setup, List<String> arguments)
+            throws IOException {
         out = Files.createTempFile(directory, "out", ".txt");
         err = Files.createTempFile(directory, "err", ".txt");
         List<String> command = new ArrayList<>(List.of(
@@ -32,8 +34,9 @@ public final class CoordinatorProcess implements AutoCloseable {
                 classPath(),
                 "io.github.indexercoordinator.Main"));
         command.addAll(arguments);
-        process = new ProcessBuilder(command)
-                .directory(directory.toFile())
+        ProcessBuilder builder = new ProcessBuilder(command);
+        setup.accept(builder);
+        process = builder.directory(directory.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .start();
@@ -48,7 +51,13 @@ public final class CoordinatorProcess implements AutoCloseable {
 
     /** Starts it in a directory, which must outlive it. */
     public static CoordinatorProcess start(Path directory, String... arguments) throws IOException {
-        return new CoordinatorProcess(directory, List.of(arguments));
+        return start(directory, builder -> {}, arguments);
+    }
+
+    /** Starts it after {@code setup} has adjusted the environment or the command line. */
+    public static CoordinatorProcess start(Path directory, Consumer<ProcessBuilder> setup, String... arguments)
+            throws IOException {
+        return new CoordinatorProcess(directory, setup, List.of(arguments));
     }
 
     /** What it was told on standard input; nothing comes after it. */

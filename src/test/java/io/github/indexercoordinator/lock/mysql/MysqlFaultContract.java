@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.TlsSettings;
-import io.github.indexercoordinator.link.ClosedFiles;
 import io.github.indexercoordinator.link.MysqlAddress;
 import io.github.indexercoordinator.link.MysqlReads;
+import io.github.indexercoordinator.link.PacedAccepts;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.StoreHealth;
@@ -75,7 +75,7 @@ abstract class MysqlFaultContract {
 
     @BeforeEach
     void connect() throws Exception {
-        vertx = ClosedFiles.vertx(new VertxOptions(), null);
+        vertx = PacedAccepts.vertx(new VertxOptions(), null);
         admin = new MysqlProbe(vertx, server.uri("faults"));
         admin.killOthers();
         admin.tell("DROP TABLE IF EXISTS indexer_lock; DROP USER IF EXISTS node");

@@ -1,0 +1,5 @@
+/** Tests the promises of docs/security.md against commands, nodes and embedded nodes. */
+@NullMarked
+package io.github.indexercoordinator.security;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,95 @@
+package io.github.indexercoordinator.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+
+/** A mail server with TLS that records the commands it receives. It offers XOAUTH2 but accepts only PLAIN. */
+public final class SmtpServer implements AutoCloseable {
+    private final List<String> commands = new CopyOnWriteArrayList<>();
+    private final Mode mode;
+    private final SSLContext context;
+    private final MockServer server;
+
+    /** How connections are encrypted. */
+    public enum Mode {
+        PLAIN,
+        STARTTLS,
+        STARTTLS_ONLY,
+        IMPLICIT
+    }
+
+    public SmtpServer(String host, Mode mode, SelfSigned identity) throws Exception {
+        this.mode = mode;
+        context = identity.serverContext();
+        server = new MockServer(host, client -> {
+            Socket socket = mode == Mode.IMPLICIT ? encrypt(client) : client;
+            reply(socket, "220 ready");
+            serve(socket);
+        });
+    }
+
+    public int port() {
+        return server.port();
+    }
+
+    /** One command per line, each prefixed with {@code tls} or {@code plain}. */
+    public String transcript() {
+        return String.join("\n", commands);
+    }
+
+    private void serve(Socket socket) throws IOException {
+        boolean encrypted = socket instanceof SSLSocket;
+        BufferedReader input = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            commands.add((encrypted ? "tls " : "plain ") + line);
+            reply(socket, response(line, encrypted));
+            if (line.equals("STARTTLS")) {
+                serve(encrypt(socket));
+                return;
+            }
+            if (line.equals("DATA") && input.lines().anyMatch("."::equals)) {
+                reply(socket, "250 queued");
+            }
+        }
+    }
+
+    private String response(String command, boolean encrypted) {
+        String startTls = encrypted || mode == Mode.PLAIN ? "" : "250-STARTTLS\r\n";
+        return switch (command.split(" ", 2)[0]) {
+            case "EHLO" -> "250-hello\r\n" + startTls + "250 AUTH XOAUTH2 PLAIN";
+            case "STARTTLS" -> "220 ready";
+            case "AUTH" -> command.startsWith("AUTH PLAIN") ? "235 accepted" : "535 invalid token";
+            case "MAIL" ->
+                mode == Mode.STARTTLS_ONLY && !encrypted ? "530 5.7.0 Must issue a STARTTLS command first" : "250 ok";
+            // Like Postfix, which delays this rejection until the first recipient.
+            case "RCPT" ->
+                transcript().contains("EHLO unqualified")
+                        ? "504 5.5.2 Helo command rejected: need fully-qualified hostname"
+                        : "250 ok";
+            case "DATA" -> "354 continue";
+            case "QUIT" -> "221 bye";
+            default -> "502 unknown command";
+        };
+    }
+
+    private Socket encrypt(Socket client) throws IOException {
+        return context.getSocketFactory().createSocket(client, null, true);
+    }
+
+    private static void reply(Socket socket, String text) throws IOException {
+        socket.getOutputStream().write((text + "\r\n").getBytes(UTF_8));
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+}
