@@ -4,8 +4,9 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationYaml;
 import io.github.indexercoordinator.config.Purpose;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.Schedule;
-import io.github.indexercoordinator.node.SecretMask;
+import io.github.indexercoordinator.doctor.PermissionChecks;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -29,6 +30,8 @@ final class ConfigCommand extends Subcommand {
             })
     void check() throws ConfigurationException {
         Configuration configuration = load(Purpose.NODE);
+        PermissionChecks.writable(configuration.file())
+                .forEach(finding -> note("warning: " + finding.what() + "; " + finding.advice()));
         int jobs = configuration.indexers().size();
         say(configuration.file() + " is valid: " + jobs + (jobs == 1 ? " job" : " jobs") + ", hash "
                 + configuration.hash());
@@ -41,7 +44,8 @@ final class ConfigCommand extends Subcommand {
     @Command(name = "show", description = "Prints the effective configuration as YAML, with secrets masked.")
     void show() throws ConfigurationException {
         Configuration configuration = load(Purpose.CLIENT);
-        print(new ConfigurationYaml(configuration, SecretMask.of(configuration))
+        print(new ConfigurationYaml(
+                        configuration, new Redactor(configuration, root.host().environment()))
                 .render()
                 .lines()
                 .toList());

@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.doctor.CommandChecks;
 import io.github.indexercoordinator.doctor.Finding;
 import io.github.indexercoordinator.doctor.Finding.Grade;
+import io.github.indexercoordinator.doctor.PermissionChecks;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTools;
 import io.github.indexercoordinator.log.LogSetup;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi.Style;
@@ -43,11 +46,22 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         List<Finding> stores = stores(configuration);
         findings.addAll(stores);
         findings.add(guard());
-        findings.addAll(new CommandChecks(
-                        root.host().environment().getOrDefault("PATH", ""), System.getProperty("user.name", "?"))
-                .of(configuration));
+        findings.addAll(commands(configuration));
         print(json ? List.of(json(findings).encode()) : text(findings));
         return exitCode(findings).value();
+    }
+
+    /** A missing program may be a whole shell line, including its passwords. */
+    private List<Finding> commands(Configuration configuration) {
+        Map<String, String> environment = root.host().environment();
+        Redactor redactor = new Redactor(configuration, environment);
+        CommandChecks checks =
+                new CommandChecks(environment.getOrDefault("PATH", ""), System.getProperty("user.name", "?"));
+        return checks.of(configuration).stream()
+                .map(found -> found.grade() == Grade.PROBLEM
+                        ? Finding.problem(found.subject(), redactor.redact(found.what()), found.advice())
+                        : found)
+                .toList();
     }
 
     private static List<Finding> configuration(Configuration configuration) {
@@ -62,6 +76,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
             findings.add(Finding.warning("configuration", "no jobs are configured", "add them under indexers"));
         }
         configuration.warnings().forEach(warning -> findings.add(Finding.warning("configuration", warning, "")));
+        findings.addAll(PermissionChecks.of(configuration));
         return findings;
     }
 

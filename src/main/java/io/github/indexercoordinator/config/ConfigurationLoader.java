@@ -91,7 +91,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         NamedFiles files = new NamedFiles(values, folder);
         Configuration configuration = new ConfigurationReader(values, files, substitution, hostName)
                 .read(found, document.indexers().keySet(), magento.settings(), warnings);
-        faults.throwIfAny();
+        faults.throwIfAny(configuration);
         return configuration;
     }
 

@@ -5,14 +5,18 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Gathers what is wrong, so that all of it can be said at once. Not thread-safe. */
 final class Faults {
     private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u2028\\u2029]");
 
-    private record Fault(Place place, String text) {}
+    private static final Pattern QUOTED = Pattern.compile("(?s)[\"\\[].*[\"\\]…]");
+
+    private record Fault(Place place, String path, String text) {}
 
     private final List<Fault> faults = new ArrayList<>();
     private final Set<String> paths = new HashSet<>();
@@ -21,7 +25,7 @@ final class Faults {
     /** Notes a fault of the key with this path; an empty path: of the whole. Said once, however often a key is read. */
     void add(Place place, String path, String text) {
         paths.add(path);
-        Fault fault = new Fault(place, path.isEmpty() ? text : path + ": " + text);
+        Fault fault = new Fault(place, path, text);
         if (!faults.contains(fault)) {
             faults.add(fault);
         }
@@ -45,17 +49,29 @@ final class Faults {
         return paths.contains(path);
     }
 
-    void throwIfAny() throws ConfigurationException {
-        if (!faults.isEmpty()) {
-            throw new ConfigurationException(lines());
+    boolean isEmpty() {
+        return faults.isEmpty();
+    }
+
+    /** @param partial what could be read despite the faults; its secrets are masked in them */
+    void throwIfAny(Configuration partial) throws ConfigurationException {
+        if (!isEmpty()) {
+            Redactor redactor = new Redactor(partial, Map.of());
+            throw new ConfigurationException(faults.stream()
+                    .sorted(Comparator.comparing(Fault::place))
+                    .map(fault -> line(fault, redactor, partial.settings().references()))
+                    .toList());
         }
     }
 
-    private List<String> lines() {
-        return faults.stream()
-                .sorted(Comparator.comparing(Fault::place))
-                .map(fault -> escape(fault.place() + ": " + fault.text()))
-                .toList();
+    /** Only quoted input is masked: a password such as "redis" must not destroy the message. */
+    private static String line(Fault fault, Redactor redactor, List<Substitution.Reference> references) {
+        boolean usesSecret = references.stream()
+                .anyMatch(reference -> reference.path().equals(fault.path())
+                        && !reference.secrets().isEmpty());
+        String text = QUOTED.matcher(usesSecret ? Redactor.withoutRejectedValue(fault.text()) : fault.text())
+                .replaceAll(quoted -> Matcher.quoteReplacement(redactor.redact(quoted.group())));
+        return escape(fault.place() + ": " + (fault.path().isEmpty() ? "" : fault.path() + ": ") + text);
     }
 
     /** Names and values come from outside: none may break the line or colour the terminal. */

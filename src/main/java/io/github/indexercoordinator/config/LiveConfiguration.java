@@ -15,11 +15,18 @@ public final class LiveConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfiguration.class);
 
     private final List<Consumer<Configuration>> listeners = new CopyOnWriteArrayList<>();
+    private final Redactor redactor;
     private volatile Configuration current;
     private volatile ReloadStatus reloadStatus = ReloadStatus.APPLIED;
 
     public LiveConfiguration(Configuration initial) {
         current = initial;
+        redactor = new Redactor(initial, System.getenv());
+    }
+
+    /** Masks the secrets of every configuration that this node has used. */
+    public Redactor redactor() {
+        return redactor;
     }
 
     public Configuration current() {

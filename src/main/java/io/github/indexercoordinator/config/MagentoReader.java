@@ -142,7 +142,9 @@ final class MagentoReader {
                     found.views(),
                     values.get(Schema.MAGENTO_WATCH)));
         } catch (InstallationException e) {
-            values.fault(Schema.MAGENTO_ROOT.path(), String.valueOf(e.getMessage()));
+            values.fault(
+                    Schema.MAGENTO_ROOT.path(),
+                    String.valueOf(e.getMessage()).replace(root.toString(), Redactor.excerpt(root.toString())));
         }
     }
 

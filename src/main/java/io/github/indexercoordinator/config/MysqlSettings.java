@@ -24,7 +24,7 @@ public record MysqlSettings(
         boolean required) {
     /** The address without user and password, for messages. */
     public String address() {
-        return StoreUri.withoutCredentials(uri);
+        return Redactor.withoutLogin(uri);
     }
 
     @Override

@@ -14,7 +14,7 @@ record NamedFiles(Values values, Path folder) {
         }
         Path path = folder.resolve(given);
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
-            values.fault(key.path(), String.valueOf(Unreadable.of(path).getMessage()));
+            values.fault(key.path(), describe(key, path, Unreadable.of(path)));
         }
         return path.toString();
     }
@@ -57,8 +57,19 @@ record NamedFiles(Values values, Path folder) {
             var unused = inPlace.type().read(new Given.Scalar(values.place(inFile.path()), secret.value()));
             return secret;
         } catch (Unreadable | UnfitException e) {
-            values.fault(inFile.path(), String.valueOf(e.getMessage()));
+            values.fault(inFile.path(), describe(inFile, path, e));
             return Secret.NONE;
         }
+    }
+
+    /** The name of a missing file is withheld if it could be the secret that belongs in the file. */
+    private String describe(Key<String> key, Path path, Exception cause) {
+        String given = values.get(key);
+        boolean clearlyAPath = given.lastIndexOf('/') > 0 && Files.isDirectory(path.resolveSibling(""));
+        boolean maybeSecret = (SecretFiles.KEYS.contains(key) && !clearlyAPath)
+                || !Redactor.excerpt(given).equals(given);
+        return maybeSecret && !Files.exists(path)
+                ? "the file does not exist; write its path, not its contents"
+                : String.valueOf(cause.getMessage());
     }
 }

@@ -87,7 +87,7 @@ public record ServerUri(String scheme, String user, Secret password, String host
         return port;
     }
 
-    private static String decode(String text) {
+    static String decode(String text) {
         try {
             // URLDecoder implements form encoding, in which + means a space.
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);

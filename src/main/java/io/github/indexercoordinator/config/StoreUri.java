@@ -24,7 +24,7 @@ record StoreUri(String scheme, String expected) {
 
     static ValueType<String> mysql() {
         ValueType<String> text = Types.text();
-        return new ValueType<>(text.form(), given -> mysql(text.read(given)), StoreUri::withoutCredentials);
+        return new ValueType<>(text.form(), given -> mysql(text.read(given)), Redactor::withoutLogin);
     }
 
     boolean encrypted(String uri) {
@@ -35,12 +35,8 @@ record StoreUri(String scheme, String expected) {
         return uri.matches("\\w+://[^@/]*:[^@/]+@.*");
     }
 
-    static String withoutCredentials(String uri) {
-        return uri.replaceFirst("//.*@", "//");
-    }
-
     static String withoutCredentials(List<String> uris) {
-        return uris.stream().map(StoreUri::withoutCredentials).toList().toString();
+        return uris.stream().map(Redactor::withoutLogin).toList().toString();
     }
 
     private static List<String> redis(List<String> uris) throws UnfitException {

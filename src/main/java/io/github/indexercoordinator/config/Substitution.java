@@ -20,10 +20,14 @@ final class Substitution {
      * One use of a variable.
      *
      * @param path the key in whose value it appears
-     * @param value the variable's value; empty if it is not set
+     * @param value the variable's value; if it is not set, the default of a secret, otherwise empty
      * @param resolved false if the variable is not set and has no default
      */
-    record Reference(String path, String name, Secret value, boolean resolved) {}
+    record Reference(String path, String name, Secret value, boolean resolved) {
+        List<String> secrets() {
+            return SecretRules.inVariable(name, value.value());
+        }
+    }
 
     Substitution(Map<String, String> environment) {
         this.environment = environment;
@@ -65,6 +69,9 @@ final class Substitution {
         String value = environment.getOrDefault(name, "");
         String fallback = reference.group("default");
         boolean resolved = environment.containsKey(name) || fallback != null;
+        if (value.isEmpty() && fallback != null && SecretRules.isSecretName(name)) {
+            value = fallback;
+        }
         references.add(new Reference(path, name, new Secret(value), resolved));
         if (!resolved) {
             return reference.group();

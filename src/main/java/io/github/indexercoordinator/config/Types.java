@@ -159,7 +159,12 @@ final class Types {
     }
 
     static String shorten(String text) {
-        return text.length() > SHOWN ? text.substring(0, SHOWN) + "…" : text;
+        String shown = Redactor.excerpt(text);
+        if (shown.length() > SHOWN) {
+            // A word is dropped whole, because a part of a secret could no longer be recognized.
+            shown = shown.substring(0, SHOWN).replaceFirst("[^ \"\\[]*\\z", "") + "…";
+        }
+        return text.startsWith("\"") && text.endsWith("\"") && !shown.equals(text) ? shown + '"' : shown;
     }
 
     private static String lowerCase(Enum<?> constant) {

@@ -42,6 +42,9 @@ final class YamlParser {
                 throw new UnfitException(
                         lineAt(file, text, Math.max(0, text.indexOf(e.getCodePoint()))),
                         "invalid YAML: remove the control character U+%04X".formatted(e.getCodePoint()));
+            } catch (NumberFormatException quotesTheText) {
+                throw new UnfitException(
+                        file, "invalid YAML: a \\U escape sequence is out of range; use single quotes");
             } catch (YAMLException e) {
                 throw new UnfitException(file, "invalid YAML: too many aliases or levels of nesting");
             }
@@ -120,7 +123,7 @@ final class YamlParser {
             return "inside brackets or braces, a value that contains { or ${ needs quotes";
         }
         Mark start = e.getContextMark();
-        return problem
+        return problem.replaceFirst("(?s),? but found (?!'<).*", "")
                 + (start == null ? "" : " (" + e.getContext() + " that starts on line " + (start.getLine() + 1) + ")");
     }
 }

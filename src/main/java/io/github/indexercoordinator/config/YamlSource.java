@@ -72,14 +72,27 @@ final class YamlSource {
         if (path.isEmpty() && name.startsWith("x-")) {
             return; // A place to define anchors, as in Compose files.
         }
+        name = displayName(name, entry, schemaPath);
         Integer first = lines.putIfAbsent(name, place.line());
-        if (first != null) {
+        if (first != null && !name.endsWith("…")) {
             faults.add(place, join(path, name), "is given twice, first on line " + first);
         } else if (schemaPath.equals(Schema.INDEXERS)) {
             indexer(name, place, entry.getValueNode());
         } else {
             known(join(schemaPath, name), join(path, name), place, entry.getValueNode(), name, schemaPath);
         }
+    }
+
+    /** Valid names are unchanged. An invalid one may be a key that ran into its value, or a part of a value. */
+    private static String displayName(String name, NodeTuple entry, String section) {
+        String word = name.split("[:=\\h]", 2)[0];
+        // In { password: a,b }, YAML reads b as a key without a value.
+        boolean strayValue = YamlValues.isNull(entry.getValueNode())
+                && !section.equals(Schema.INDEXERS)
+                && NearestKey.inSection(word, section)
+                        .or(() -> NearestKey.elsewhere(word))
+                        .isEmpty();
+        return strayValue ? "…" : Redactor.excerpt(name);
     }
 
     private void indexer(String id, Place place, Node node) {
@@ -105,6 +118,13 @@ final class YamlSource {
 
     private void value(Key<?> key, String path, Place place, Node node) {
         ValueType.Form form = key.type().form();
+        if (form == ValueType.Form.SCALAR
+                && node instanceof MappingNode map
+                && !map.getValue().isEmpty()) {
+            // The map's keys are not read, because they may be a password in braces.
+            faults.add(place, path, "must be one value, not a map");
+            return;
+        }
         try {
             Given given = form == ValueType.Form.JSON_TREE
                     ? values(path).tree(node)
@@ -145,6 +165,13 @@ final class YamlSource {
     }
 
     private static String proposal(String name, String section, String path) {
+        if (name.endsWith(":…")) {
+            return "add a space after the colon";
+        }
+        if (name.equals("…")) {
+            return "it has no value and could be part of a secret, so it is not shown. Put quotes around a value"
+                    + " that contains a comma. Keys valid here: " + String.join(", ", Schema.namesIn(section));
+        }
         String parent = path.substring(0, path.length() - name.length());
         return NearestKey.inSection(name, section)
                 .map(near -> "did you mean " + parent + near + "?")

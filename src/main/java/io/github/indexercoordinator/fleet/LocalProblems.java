@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet;
 
+import io.github.indexercoordinator.config.Redactor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,11 @@ import java.util.function.Supplier;
  */
 public final class LocalProblems {
     private final Map<String, Supplier<Optional<List<Problem>>>> sources = new ConcurrentHashMap<>();
+    private final Redactor redactor;
+
+    public LocalProblems(Redactor redactor) {
+        this.redactor = redactor;
+    }
 
     /**
      * Registers the source of one kind of problem, replacing an earlier one.
@@ -27,7 +33,13 @@ public final class LocalProblems {
     /** The current result of each source, by kind. */
     Map<String, Optional<List<Problem>>> poll() {
         Map<String, Optional<List<Problem>>> results = new TreeMap<>();
-        sources.forEach((kind, source) -> results.put(kind, source.get()));
+        sources.forEach((kind, source) -> results.put(kind, source.get().map(this::redact)));
         return results;
+    }
+
+    private List<Problem> redact(List<Problem> problems) {
+        return problems.stream()
+                .map(problem -> problem.withSummary(redactor.redact(problem.summary())))
+                .toList();
     }
 }

@@ -62,6 +62,10 @@ public record Problem(
         return new Problem(kind, severity, subject, Optional.of(start), summary, remedy, output, failures, quiet);
     }
 
+    Problem withSummary(String text) {
+        return new Problem(kind, severity, subject, since, text, remedy, output, failures, quiet);
+    }
+
     public Problem withOutput(String line) {
         return new Problem(kind, severity, subject, since, summary, remedy, line, failures, quiet);
     }

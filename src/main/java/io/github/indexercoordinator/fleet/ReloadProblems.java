@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.fleet;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.ReloadStatus;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ public final class ReloadProblems {
                         FAILED,
                         node,
                         node + " could not reload and keeps its previous configuration: "
-                                + status.errors().get(0),
+                                + Redactor.withoutRejectedValue(status.errors().get(0)),
                         "On " + node + ", run indexer-coordinator config check, correct the file, and reload again")
                 .withSince(status.since()));
     }

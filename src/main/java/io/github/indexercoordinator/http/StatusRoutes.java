@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.http;
 
-import io.github.indexercoordinator.config.ConfigurationYaml;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.fleet.FleetMonitor;
 import io.github.indexercoordinator.fleet.FleetSnapshot;
 import io.github.indexercoordinator.fleet.Problem;
@@ -15,13 +15,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /** {@code GET /api/status}: the fleet's problems, jobs, nodes and stores. Output and commands require the token. */
 public final class StatusRoutes implements HttpRoutes {
     private final FleetMonitor monitor;
     private final Function<String, JsonObject> extras;
-    private final UnaryOperator<String> secretMask;
+    private final Redactor redactor;
 
     /** The encoded answers to the newest evaluation, by whether they include job output. */
     private final Map<Boolean, Future<Buffer>> answers = new HashMap<>();
@@ -29,8 +28,8 @@ public final class StatusRoutes implements HttpRoutes {
     private Instant answeredFor = Instant.EPOCH;
 
     /** @param extras further fields for a job; called on a worker thread */
-    public StatusRoutes(FleetMonitor monitor, Function<String, JsonObject> extras, UnaryOperator<String> secretMask) {
-        this.secretMask = secretMask;
+    public StatusRoutes(FleetMonitor monitor, Function<String, JsonObject> extras, Redactor redactor) {
+        this.redactor = redactor;
         this.monitor = monitor;
         this.extras = extras;
     }
@@ -66,11 +65,14 @@ public final class StatusRoutes implements HttpRoutes {
                 .map(problem -> withOutput ? problem : problem.withOutput(""))
                 .toList();
         JsonObject json = new StatusJson(fleet).write(fleet.jobs(), problems, extras);
-        ConfigurationYaml masked = new ConfigurationYaml(fleet.configuration(), secretMask);
         for (int i = 0; i < fleet.jobs().size(); i++) {
             JsonObject job = json.getJsonArray("indexers").getJsonObject(i);
             if (withOutput) {
-                job.put("command", masked.commandLine(fleet.jobs().get(i).settings()));
+                job.put(
+                        "command",
+                        String.join(
+                                " ",
+                                redactor.command(fleet.jobs().get(i).settings().command())));
             } else if (job.getValue("lastRun") instanceof JsonObject run) {
                 run.putNull("error");
             }

@@ -31,18 +31,19 @@ import org.slf4j.LoggerFactory;
 public final class FleetSide {
     private static final Logger LOG = LoggerFactory.getLogger(FleetSide.class);
 
-    private final LocalProblems localProblems = new LocalProblems();
+    private final LocalProblems localProblems;
     private final FleetMonitor monitor;
     private List<String> loggedWarnings = List.of();
 
     FleetSide(Vertx vertx, LiveConfiguration live, Servers servers, HostResources host, NodeMetrics metrics) {
 
+        localProblems = new LocalProblems(live.redactor());
         LocalNode node = new LocalNode(
                 Version.current(),
                 HostName.current(),
                 localProblems,
                 role -> new Addresses(live.current()).name(role),
-                job -> vertx.executeBlocking(() -> startFault(job), false));
+                job -> vertx.executeBlocking(() -> live.redactor().redact(startFault(job)), false));
         monitor = new FleetMonitor(live, sources(live.current(), servers), node, host.clock());
         monitor.subscribe(new FleetMetrics(host.metrics(), monitor, metrics.successes())::update);
         monitor.subscribe(report -> logNewWarnings());

@@ -61,6 +61,8 @@ final class JobRegistry {
             if (stopped) {
                 return Future.failedFuture("the node is stopping");
             }
+            // A job can start with its new settings before the configuration is replaced.
+            live.redactor().add(next);
             // A job must be able to take triggers before any trigger source knows its name.
             return prepareAll(next).andThen(prepared -> {
                 if (prepared.succeeded()) {

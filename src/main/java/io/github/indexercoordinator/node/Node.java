@@ -311,7 +311,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                 servers.redis().isPresent(),
                 configuration.events().outputTail(),
                 outputs,
-                SecretMask.following(live),
+                live.redactor()::redact,
                 servers.sessions(host.clock()),
                 magento.plans(),
                 JobPeers.of(live, new LiveNodeReader(configuration, FleetSide.sources(configuration, servers))::read));
@@ -392,7 +392,7 @@ final class Node implements Readiness, StoreHealth.Listener {
                                 host.wallClock()),
                         new IndexerRoutes(
                                 configuration.node(), known, servers.operations(), vertx.eventBus(), this::settingsOf),
-                        new StatusRoutes(fleet.monitor(), magento::backlog, SecretMask.following(live)),
+                        new StatusRoutes(fleet.monitor(), magento::backlog, live.redactor()),
                         new PauseRoutes(known, servers.operations()),
                         new LockRoutes(
                                 known,

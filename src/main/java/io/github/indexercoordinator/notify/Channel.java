@@ -2,6 +2,7 @@ package io.github.indexercoordinator.notify;
 
 import io.github.indexercoordinator.config.Digest;
 import io.github.indexercoordinator.config.NotifySettings;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.link.CauseText;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -29,7 +30,7 @@ record Channel(String id, String name, int smallestBatch, Function<Notification,
             String url = webhook.url().value();
             return new Channel(
                     idOf("webhook " + url),
-                    "webhook " + HttpPost.masked(url),
+                    "webhook " + Redactor.webhook(url),
                     PROGRAM_BATCH,
                     message -> HttpPost.send(vertx, url, message.toJson()));
         }
@@ -37,7 +38,7 @@ record Channel(String id, String name, int smallestBatch, Function<Notification,
             String url = slack.url().value();
             return new Channel(
                     idOf("slack " + url),
-                    "slack " + HttpPost.masked(url),
+                    "slack " + Redactor.webhook(url),
                     1,
                     message -> HttpPost.send(vertx, url, slackPayload(message)));
         }
@@ -49,7 +50,7 @@ record Channel(String id, String name, int smallestBatch, Function<Notification,
         List<String> command = ((NotifySettings.Command) target).arguments();
         return new Channel(
                 idOf("command " + command),
-                "command " + command.get(0),
+                "command " + Redactor.excerpt(command.get(0)),
                 PROGRAM_BATCH,
                 new CommandTransport(vertx, command)::send);
     }

@@ -22,11 +22,6 @@ final class HttpPost {
 
     private HttpPost() {}
 
-    static String masked(String url) {
-        Matcher parts = URL.matcher(url);
-        return parts.matches() ? parts.group("scheme") + parts.group("host") + "/***" : "***";
-    }
-
     /** Succeeds only for a 2xx status. A redirect fails, because following it would drop or disclose the body. */
     static Future<Void> send(Vertx vertx, String url, JsonObject body) {
         // Closing a client of its own also aborts a request that timed out, in whatever state it is.

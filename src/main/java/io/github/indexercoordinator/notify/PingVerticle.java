@@ -2,6 +2,7 @@ package io.github.indexercoordinator.notify;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
@@ -99,7 +100,7 @@ public final class PingVerticle extends VerticleBase implements EventPublisher {
                 }
                 LOG.atWarn()
                         .addKeyValue("indexer", job)
-                        .addKeyValue("target", HttpPost.masked(url))
+                        .addKeyValue("target", Redactor.webhook(url))
                         .addKeyValue("error", Channel.explain(cause))
                         .log("ping not delivered");
                 return Future.succeededFuture();

@@ -170,7 +170,7 @@ final class Run implements Lease.Listener {
                 });
             }
         } else if (decided.result() instanceof RunPlan.Next.Done done) {
-            soFar = Optional.of(done.result());
+            soFar = Optional.of(done.result().masked(resources.mask()));
             finish();
         }
     }
@@ -189,7 +189,7 @@ final class Run implements Lease.Listener {
     }
 
     private void notStarted(CommandStartException failure) {
-        String message = String.valueOf(failure.getMessage());
+        String message = resources.mask().apply(String.valueOf(failure.getMessage()));
         error().log(message);
         keep(message);
         soFar = Optional.of(RunResult.notStarted(message));

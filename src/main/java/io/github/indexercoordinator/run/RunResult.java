@@ -2,6 +2,7 @@ package io.github.indexercoordinator.run;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What came of a run's commands.
@@ -38,5 +39,10 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
     /** Exit code 0 is success. */
     public static RunResult of(int exitCode) {
         return new RunResult(exitCode, exitCode == 0, Optional.empty(), List.of());
+    }
+
+    /** The detail may quote an error that the command stored in Magento's database. */
+    RunResult masked(UnaryOperator<String> mask) {
+        return new RunResult(exitCode, succeeded, detail.map(mask), repaired);
     }
 }

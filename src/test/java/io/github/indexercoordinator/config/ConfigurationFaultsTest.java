@@ -201,7 +201,9 @@ class ConfigurationFaultsTest {
                 arguments(
                         "redis:\n  uris: [redis://a]\n  tls: { ca: c.yaml }",
                         "2: redis.uris: redis.tls has no effect on redis://; write rediss://"),
-                arguments("http: { tokenFile: gone }", "1: http.tokenFile: gone does not exist"),
+                arguments(
+                        "http: { tokenFile: gone }",
+                        "1: http.tokenFile: the file does not exist; write its path, not its contents"),
                 arguments("http: { tokenFile: / }", "1: http.tokenFile: / is a directory, not a file"));
     }
 

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,7 +14,7 @@ final class ParsedYaml {
         Document document = Document.empty(Place.file(Path.of("test.yaml")));
         Faults faults = new Faults();
         new YamlSource(document, new Substitution(Map.of()), faults, Purpose.NODE).read(text);
-        faults.throwIfAny();
+        assertThat(faults.isEmpty()).as("the file has no faults").isTrue();
         return document;
     }
 

@@ -1,0 +1,70 @@
+package io.github.indexercoordinator.config;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Lists the secrets in a configuration. A new setting that holds a secret must be added here. */
+final class ConfiguredSecrets {
+    private static final Pattern URL_WITH_PATH = Pattern.compile("https?://[^\\s'\"/?]+[/?][^\\s'\"]+");
+
+    private ConfiguredSecrets() {}
+
+    /** The credentials that can change without a reload, because they may be read from a file. */
+    static List<Secret> credentials(Configuration configuration) {
+        return List.of(
+                configuration.redis().password(),
+                configuration.redis().sentinel().password(),
+                configuration.mysql().map(MysqlSettings::password).orElse(Secret.NONE),
+                configuration.http().token());
+    }
+
+    static Set<String> of(Configuration configuration) {
+        Set<String> secrets = new HashSet<>();
+        credentials(configuration).forEach(secret -> secrets.add(secret.value()));
+        configuration.redis().uris().forEach(uri -> secrets.add(passwordIn(uri)));
+        configuration.mysql().ifPresent(mysql -> secrets.add(passwordIn(mysql.uri())));
+        configuration.notifications().targets().forEach(target -> secrets.addAll(of(target)));
+        configuration.settings().references().forEach(reference -> secrets.addAll(reference.secrets()));
+        for (IndexerSettings job : configuration.indexers().values()) {
+            secrets.addAll(ofUrl(job.policy().ping()));
+            secrets.addAll(SecretRules.inCommand(job.command()));
+            job.environment().forEach((name, value) -> secrets.addAll(SecretRules.inVariable(name, value)));
+        }
+        for (EffectiveSettings.Setting setting :
+                configuration.settings().byPath().values()) {
+            if (setting.value() instanceof String text) {
+                secrets.addAll(SecretRules.inPlainSetting(text));
+            }
+        }
+        return secrets;
+    }
+
+    private static List<String> of(NotifySettings.Target target) {
+        if (target instanceof NotifySettings.Webhook webhook) {
+            return ofUrl(webhook.url());
+        }
+        if (target instanceof NotifySettings.Slack slack) {
+            return ofUrl(slack.url());
+        }
+        if (target instanceof NotifySettings.Mail mail) {
+            return List.of(passwordIn(mail.uri().value()));
+        }
+        List<String> command = ((NotifySettings.Command) target).arguments();
+        // Any URL that a notification command calls is a webhook.
+        Stream<String> urls =
+                URL_WITH_PATH.matcher(String.join(" ", command)).results().map(MatchResult::group);
+        return Stream.concat(urls, SecretRules.inCommand(command).stream()).toList();
+    }
+
+    private static List<String> ofUrl(Secret url) {
+        return url.present() ? SecretRules.inVariable("webhook", url.value()) : List.of();
+    }
+
+    private static String passwordIn(String uri) {
+        return uri.contains("@") ? ServerUri.parse(uri).password().value() : "";
+    }
+}

@@ -1,0 +1,181 @@
+package io.github.indexercoordinator.config;
+
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Removes secrets from job output, displayed settings, errors and problems. An instance masks the secrets of the
+ * configurations that it was given. The static methods are for text whose secrets are not known. Thread-safe.
+ */
+public final class Redactor {
+    static final String MASK = "***";
+
+    /** Masking shorter values would destroy ordinary words. */
+    private static final int MIN_LENGTH = 4;
+    /** Longer patterns could overflow the stack of the regex engine. */
+    private static final int MAX_ENCODED_LENGTH = 256;
+
+    private static final Pattern PUBLIC_VARIABLE = Pattern.compile("PATH|HOME|SHELL|USER|TZ|TMPDIR|LANG|LC_\\w+");
+    private static final Pattern POSSIBLE_LOGIN =
+            Pattern.compile("(?<=://)\\S*(?=@)|(?<=(?<!\\S)-p)(?:'[^']*'|\"[^\"]*\"|\\S+)");
+    private static final Pattern URL = Pattern.compile("([^:]+://)(?:[^/?#]*@)?([^/?#]*).*");
+    private static final Pattern START_OF_VALUE =
+            Pattern.compile("(?i)(?:pass(?:word)?|secret|token|key)[\\h:]|:(?!\\d{1,5}\\b)|=| -");
+    private static final Pattern REJECTED_VALUE = Pattern.compile("(?s), not [\"\\[].*");
+
+    private final Set<String> secrets = ConcurrentHashMap.newKeySet();
+    private final Map<String, Pattern> encodings = new ConcurrentHashMap<>();
+    private volatile List<Secret> credentials = List.of();
+    private volatile List<Substitution.Reference> references = List.of();
+
+    /** @param environment the variables that jobs inherit */
+    public Redactor(Configuration configuration, Map<String, String> environment) {
+        environment.forEach((name, value) -> SecretRules.inVariable(name, value).forEach(this::remember));
+        add(configuration);
+    }
+
+    /** Adds the secrets of a reload. Earlier secrets stay masked because a running job may still print them. */
+    public void add(Configuration configuration) {
+        ConfiguredSecrets.of(configuration).forEach(this::remember);
+        credentials = ConfiguredSecrets.credentials(configuration);
+        references = configuration.settings().references();
+    }
+
+    /** Output arrives line by line, so each line of a secret counts as a secret. */
+    private void remember(String secret) {
+        Stream.of(secret, percentDecoded(secret))
+                .flatMap(String::lines)
+                .map(String::strip)
+                .filter(line -> line.length() >= MIN_LENGTH && !SecretRules.isOrdinaryWord(line))
+                .forEach(secrets::add);
+    }
+
+    /** Masks the known secrets, and the password of any URL. */
+    public String redact(String text) {
+        return mask(text, findSecrets(text));
+    }
+
+    /** Marks all secrets before any is replaced, because they may overlap. */
+    private BitSet findSecrets(String text) {
+        for (Secret credential : credentials) {
+            if (credential.present() && !secrets.contains(credential.value())) {
+                remember(credential.value());
+            }
+        }
+        BitSet hidden = new BitSet();
+        boolean encoded = text.contains("%");
+        for (String secret : secrets) {
+            for (int at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + 1)) {
+                hidden.set(at, at + secret.length());
+            }
+            if (encoded && secret.length() <= MAX_ENCODED_LENGTH) {
+                encodings
+                        .computeIfAbsent(secret, Redactor::percentEncoded)
+                        .matcher(text)
+                        .results()
+                        .forEach(match -> hidden.set(match.start(), match.end()));
+            }
+        }
+        SecretRules.urlPasswords(text).forEach(span -> hidden.set(span.start(), span.end()));
+        return hidden;
+    }
+
+    /** A command for display. Unlike in output, short secrets and values that only might be secret are hidden too. */
+    public List<String> command(List<String> arguments) {
+        String line = String.join(" ", arguments);
+        BitSet hidden = findSecrets(line);
+        SecretRules.spansInCommand(arguments).forEach(span -> hidden.set(span.start(), span.end()));
+        POSSIBLE_LOGIN.matcher(line).results().forEach(match -> hidden.set(match.start(), match.end()));
+        List<String> shown = new ArrayList<>();
+        int start = 0;
+        for (String argument : arguments) {
+            shown.add(restoreReferences(argument, hidden.get(start, start + argument.length())));
+            start += argument.length() + 1;
+        }
+        return shown;
+    }
+
+    /** Shows substituted values as ${NAME}, and masks the hidden parts around them. */
+    private String restoreReferences(String argument, BitSet hidden) {
+        for (Substitution.Reference reference : references) {
+            String value = reference.value().value();
+            int start = argument.indexOf(value);
+            if (start >= 0
+                    && value.length() >= MIN_LENGTH
+                    && !PUBLIC_VARIABLE.matcher(reference.name()).matches()) {
+                int end = start + value.length();
+                return restoreReferences(argument.substring(0, start), hidden.get(0, start)) + "${" + reference.name()
+                        + "}" + restoreReferences(argument.substring(end), hidden.get(end, argument.length()));
+            }
+        }
+        return mask(argument, hidden);
+    }
+
+    /** A variable's value for display. Almost any variable may hold a secret, whatever its name. */
+    static String variable(String name, String value) {
+        return PUBLIC_VARIABLE.matcher(name).matches() ? value : MASK;
+    }
+
+    /** The scheme and host of a webhook or ping URL, whose other parts are credentials. */
+    public static String webhook(String url) {
+        Matcher parts = URL.matcher(url);
+        return parts.matches() ? parts.group(1) + parts.group(2) + "/" + MASK : MASK;
+    }
+
+    /** A server's address without its login. The configuration hash depends on this form. */
+    static String withoutLogin(String uri) {
+        return uri.replaceFirst("//.*@", "//");
+    }
+
+    /** Cuts an invalid key or value where a different setting's value, a URL or an option may start. */
+    public static String excerpt(String text) {
+        Matcher start = START_OF_VALUE.matcher(text);
+        return start.find() && start.end() < text.length() ? text.substring(0, start.end()) + "…" : text;
+    }
+
+    /** A configuration error without the text that it rejects, which could be a secret under the wrong key. */
+    public static String withoutRejectedValue(String error) {
+        return REJECTED_VALUE.matcher(error).replaceFirst("");
+    }
+
+    private static String mask(String text, BitSet hidden) {
+        StringBuilder masked = new StringBuilder();
+        int end = 0;
+        for (int start = hidden.nextSetBit(0); start >= 0; start = hidden.nextSetBit(end)) {
+            masked.append(text, end, start).append(MASK);
+            end = hidden.nextClearBit(start);
+        }
+        return end == 0 ? text : masked.append(text, end, text.length()).toString();
+    }
+
+    private static String percentDecoded(String secret) {
+        try {
+            return ServerUri.decode(secret);
+        } catch (IllegalArgumentException notEncoded) {
+            return secret;
+        }
+    }
+
+    /** Matches a secret with any of its punctuation percent-encoded, as it appears in an address. */
+    private static Pattern percentEncoded(String secret) {
+        HexFormat escapes = HexFormat.of().withPrefix("%");
+        return Pattern.compile(secret.codePoints()
+                .mapToObj(Character::toString)
+                .map(character -> character.matches("[A-Za-z0-9]")
+                        ? character
+                        : "(?:(?i:" + escapes.formatHex(character.getBytes(StandardCharsets.UTF_8)) + ")|"
+                                + Pattern.quote(character) + ")")
+                .collect(Collectors.joining()));
+    }
+}

@@ -1,0 +1,164 @@
+package io.github.indexercoordinator.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Recognizes secrets by the name or syntax around them. {@link Redactor} masks what these rules find. */
+final class SecretRules {
+    private static final Pattern SECRET_WORD = Pattern.compile("(?i)pass|pw|secret|token|key|credential|auth|webhook");
+    private static final Pattern INNOCENT_WORD =
+            Pattern.compile("(?i)^(old)?pwd$|author(?!i[sz])|passive|passenger|(by|com)pass"
+                    + "|key(word|board|map|space)|(sort|cache|primary|foreign)[_-]?key");
+
+    /** A name such as TOKEN_TTL or passwordFile describes a secret instead of holding it. */
+    private static final Pattern DESCRIPTIVE_SUFFIX = Pattern.compile("(?:[_-]|(?<=[a-z])(?=[A-Z]))"
+            + "(?i:prefix|suffix|ttl|timeout|lifetime|length|size|enabled|disabled|required|type|mode|method"
+            + "|algorithm|file|path|dir|directory|sock|host|port|user|username|name)$");
+
+    private static final Pattern ORDINARY_WORD =
+            Pattern.compile("(?i)true|false|yes|no|on|off|none|null|auto|default|enabled|disabled|required|optional");
+    private static final Pattern SHORT_NUMBER = Pattern.compile("\\d{1,5}");
+    private static final Pattern PASSWORD_NAME = Pattern.compile("(?i).*(pass|password|passwd|pwd?)");
+    private static final Pattern SHELL_EXPANSION = Pattern.compile("\\$([A-Z_][A-Z0-9_]*|\\{\\w+}|\\(.*)");
+
+    /** An option that is followed by a secret. Stricter than other names, because it may take no value at all. */
+    private static final String OPTION =
+            "--?(?!-|no-|skip-|ask-)[\\w-]*(?i:pass(?:word|wd|phrase)?|pwd|secret|token|key)";
+
+    private static final Pattern SECRET_OPTION = Pattern.compile(OPTION);
+    private static final String SHELL_WORD = "['\"]?(?<value>(?<=')[^']+|(?<=\")[^\"]+|[^\\s'\"]*[^\\s'\";])";
+    private static final String HEADER_VALUE = "(?:(?i:bearer|basic|token|\\w*key) )?(?<value>[^\\s'\"]+)";
+
+    /** Their value is a secret if their name suggests one. Lookaheads also find an assignment within a value. */
+    private static final List<Pattern> NAMED_VALUES = compile(
+            "(?<![\\w?&-])(?<name>[\\w-]++)=(?=" + SHELL_WORD + ")",
+            "[?&;](?<name>[\\w-]++)=(?<value>[^\\s'\"&;]+)",
+            "(?<!\\S)(?<name>" + OPTION + ") +(?!--)" + SHELL_WORD,
+            "\"(?<name>[\\w-]++)\" *: *\"(?<value>[^\"]+)",
+            "(?:-H|--header)[ =]?['\"]?(?<name>[\\w-]++): *" + HEADER_VALUE,
+            "(?<![\\w-])(?<name>(?i:x-[\\w-]++|authorization)): *" + HEADER_VALUE);
+
+    /** The lookahead tells a port from a password, which may contain unescaped punctuation. */
+    private static final Pattern URL_PASSWORD =
+            Pattern.compile("://[^\\s/:\\[\"',]*+:(?!\\d{1,5}[/?\"',])(?<value>[^\\s@\"]*+(?:@[^\\s/\"]*)?)@");
+
+    private static final List<Pattern> SECRET_VALUES = compile(
+            URL_PASSWORD.pattern(),
+            "https?://(?<value>[\\w-]{16,})@",
+            "https?://(?:hooks\\.[\\w.-]+|hc-ping\\.com|[^\\s'\"]*?/(?:web)?hooks?)/(?<value>[^\\s'\"]{12,})",
+            "(?i:bearer) (?<value>[^\\s'\"]+)",
+            "\\bcurl\\b[^|;]*? (?:-u|--user)[ =]?['\"]?[^\\s:]*:(?<value>[^\\s'\"]+)",
+            "\\b(?:mysql|mariadb)[^|;]*? -p" + SHELL_WORD,
+            "\\b(?:redis-cli\\b[^|;]*? -a|sshpass -p) ?" + SHELL_WORD);
+
+    /** YAML appends a line that is indented too far to the value above it. */
+    private static final Pattern FOLDED_SETTING = Pattern.compile("\\s(?i:password|token|ping)[:= ](?<value>.+)");
+
+    private SecretRules() {}
+
+    /** The position of a secret in a text. */
+    record Span(int start, int end) {
+        String in(String text) {
+            return text.substring(start, end);
+        }
+    }
+
+    static boolean isSecretName(String name) {
+        return SECRET_WORD.matcher(INNOCENT_WORD.matcher(name).replaceAll("_")).find()
+                && !DESCRIPTIVE_SUFFIX.matcher(name).find();
+    }
+
+    static boolean isOrdinaryWord(String value) {
+        return ORDINARY_WORD.matcher(value).matches();
+    }
+
+    private static boolean isSecret(String name, String value) {
+        return !value.isEmpty()
+                && isSecretName(name)
+                && !isOrdinaryWord(value)
+                && (!SHORT_NUMBER.matcher(value).matches()
+                        || PASSWORD_NAME.matcher(name).matches());
+    }
+
+    /** The whole value if its name suggests a secret, and any secrets within it. */
+    static List<String> inVariable(String name, String value) {
+        List<String> secrets = new ArrayList<>(inCommand(List.of(value)));
+        if (isSecret(name, value)) {
+            secrets.add(value);
+        }
+        return secrets;
+    }
+
+    static List<String> inCommand(List<String> arguments) {
+        String line = String.join(" ", arguments);
+        return spansInCommand(arguments).stream().map(span -> span.in(line)).toList();
+    }
+
+    /** Secrets that ended up in a setting that holds none, such as a user name. */
+    static List<String> inPlainSetting(String value) {
+        return spans(FOLDED_SETTING, value).stream().map(span -> span.in(value)).toList();
+    }
+
+    static List<Span> urlPasswords(String text) {
+        return text.contains("://") ? spans(URL_PASSWORD, text) : List.of();
+    }
+
+    /** Positions refer to the arguments joined by single spaces. */
+    static List<Span> spansInCommand(List<String> arguments) {
+        String line = String.join(" ", arguments);
+        List<Span> found = new ArrayList<>();
+        SECRET_VALUES.forEach(pattern -> found.addAll(spans(pattern, line)));
+        for (Pattern pattern : NAMED_VALUES) {
+            for (Matcher match = pattern.matcher(line); match.find(); ) {
+                if (isSecret(match.group("name"), match.group("value"))) {
+                    found.add(valueOf(match));
+                }
+            }
+        }
+        found.addAll(optionValues(arguments));
+        found.removeIf(span -> SHELL_EXPANSION.matcher(span.in(line)).matches());
+        return found;
+    }
+
+    /** Without a shell, an option's value extends to the end of its argument, including spaces and quotes. */
+    private static List<Span> optionValues(List<String> arguments) {
+        List<Span> found = new ArrayList<>();
+        String previous = "";
+        int start = 0;
+        for (String argument : arguments) {
+            int end = start + argument.length();
+            String[] option = argument.split("=", 2);
+            if (!argument.startsWith("--") && isSecretOption(previous, argument)) {
+                found.add(new Span(start, end));
+            } else if (option.length == 2 && isSecretOption(option[0], option[1])) {
+                found.add(new Span(end - option[1].length(), end));
+            }
+            previous = argument;
+            start = end + 1;
+        }
+        return found;
+    }
+
+    private static boolean isSecretOption(String option, String value) {
+        return SECRET_OPTION.matcher(option).matches() && isSecret(option, value);
+    }
+
+    private static List<Span> spans(Pattern pattern, String text) {
+        List<Span> found = new ArrayList<>();
+        for (Matcher match = pattern.matcher(text); match.find(); ) {
+            found.add(valueOf(match));
+        }
+        return found;
+    }
+
+    private static Span valueOf(Matcher match) {
+        return new Span(match.start("value"), match.end("value"));
+    }
+
+    private static List<Pattern> compile(String... patterns) {
+        return Stream.of(patterns).map(Pattern::compile).toList();
+    }
+}
