@@ -27,7 +27,7 @@ redis:
   passwordFile: ""
   # PEM files for rediss://.
   tls:
-    # Trusted certificates. Empty: the JVM's.
+    # Trusted certificates. Empty: the system's and the JVM's.
     ca: ""
     # Client certificate and private key. Set both or neither.
     certificate: ""
@@ -159,6 +159,7 @@ notify:
   # - slack: ${SLACK_WEBHOOK_URL}
   # - mail: { uri: "smtps://user:password@mail.example.com", from: cron@example.com, to: [ops@example.com] }
   # - command: [/usr/local/bin/page]
+  # A mail target also takes tls, ca and helo; see docs/notifications.md#mail.
   targets: []
 
 # Every job inherits these. docs/configuration.md#job-keys describes each key.

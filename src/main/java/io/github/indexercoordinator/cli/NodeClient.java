@@ -5,6 +5,7 @@ import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.http.FleetRule;
 import io.github.indexercoordinator.http.TokenProof;
+import io.github.indexercoordinator.link.TrustedCertificates;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -37,7 +38,8 @@ final class NodeClient {
         this.node = node;
         this.fleet = fleet;
 
-        this.client = vertx.createHttpClient(new HttpClientOptions().setConnectTimeout(3000));
+        this.client = vertx.createHttpClient(
+                new HttpClientOptions().setConnectTimeout(3000).setTrustOptions(TrustedCertificates.standard()));
     }
 
     /** Triggers one job. Completes with the node's decision, if it made one in time. */

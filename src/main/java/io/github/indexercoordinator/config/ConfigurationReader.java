@@ -50,7 +50,7 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
                 new NotifySettings(
                         values.get(Schema.NOTIFY_FAILURES),
                         values.get(Schema.NOTIFY_REMIND),
-                        values.get(Schema.NOTIFY_TARGETS)),
+                        NotifyTargets.resolved(values, files)),
                 values.settings(file.text(), substitution.references()));
     }
 

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.yaml.snakeyaml.DumperOptions;
@@ -81,7 +82,10 @@ public final class ConfigurationYaml {
     private Map<String, Object> target(NotifySettings.Target target) {
         if (target instanceof NotifySettings.Mail mail) {
             String server = Redactor.withoutLogin(mail.uri().value());
-            return Map.of("mail", new TreeMap<>(Map.of("uri", server, "from", mail.from(), "to", mail.to())));
+            Map<String, Object> keys = new TreeMap<>(Map.of("uri", server, "from", mail.from(), "to", mail.to()));
+            keys.putAll(
+                    Map.of("tls", mail.tls().name().toLowerCase(Locale.ROOT), "ca", mail.ca(), "helo", mail.helo()));
+            return Map.of("mail", keys);
         }
         if (target instanceof NotifySettings.Command program) {
             return Map.of("command", command(program.arguments()));

@@ -8,13 +8,17 @@ import java.nio.file.Path;
 record NamedFiles(Values values, Path folder) {
     /** The absolute path, which must be of a readable file; empty if the key is. */
     String path(Key<String> key) {
-        String given = values.get(key);
+        return path(key, values.get(key));
+    }
+
+    /** The same for a path that is only a part of the key's value. */
+    String path(Key<?> key, String given) {
         if (given.isEmpty()) {
             return "";
         }
         Path path = folder.resolve(given);
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
-            values.fault(key.path(), describe(key, path, Unreadable.of(path)));
+            values.fault(key.path(), describe(key, given, path, Unreadable.of(path)));
         }
         return path.toString();
     }
@@ -57,14 +61,13 @@ record NamedFiles(Values values, Path folder) {
             var unused = inPlace.type().read(new Given.Scalar(values.place(inFile.path()), secret.value()));
             return secret;
         } catch (Unreadable | UnfitException e) {
-            values.fault(inFile.path(), describe(inFile, path, e));
+            values.fault(inFile.path(), describe(inFile, values.get(inFile), path, e));
             return Secret.NONE;
         }
     }
 
     /** The name of a missing file is withheld if it could be the secret that belongs in the file. */
-    private String describe(Key<String> key, Path path, Exception cause) {
-        String given = values.get(key);
+    private String describe(Key<?> key, String given, Path path, Exception cause) {
         boolean clearlyAPath = given.lastIndexOf('/') > 0 && Files.isDirectory(path.resolveSibling(""));
         boolean maybeSecret = (SecretFiles.KEYS.contains(key) && !clearlyAPath)
                 || !Redactor.excerpt(given).equals(given);

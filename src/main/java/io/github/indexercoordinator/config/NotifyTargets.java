@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +15,28 @@ final class NotifyTargets {
     private static final ValueType<String> MAILBOX =
             Types.text(ADDRESS + "|[^\\p{Cntrl}<>]*<" + ADDRESS + ">", "be an email address such as ops@example.com");
     private static final ValueType<String> URL = Types.httpUrl(Types.secret()).where(url -> !url.isEmpty(), "be a URL");
+    private static final ValueType<String> HELO = Types.text(
+            "[\\w.-]{0,253}|\\[(IPv6:)?[\\p{XDigit}:.]+]",
+            "be a host name such as web1.example.com, or an address such as \"[192.0.2.1]\"");
+    private static final Set<String> REQUIRED_MAIL_KEYS = Set.of("uri", "from", "to");
+    private static final Set<String> MAIL_KEYS = Set.of("uri", "from", "to", "tls", "ca", "helo");
 
     private NotifyTargets() {}
 
     static ValueType<List<NotifySettings.Target>> type() {
         return new ValueType<>(ValueType.Form.JSON_TREE, NotifyTargets::read, targets -> "***");
+    }
+
+    /** The configured targets, with the paths of their files resolved and checked. */
+    static List<NotifySettings.Target> resolved(Values values, NamedFiles files) {
+        return values.get(Schema.NOTIFY_TARGETS).stream()
+                .map(target -> target instanceof NotifySettings.Mail mail ? resolved(mail, files) : target)
+                .toList();
+    }
+
+    private static NotifySettings.Mail resolved(NotifySettings.Mail mail, NamedFiles files) {
+        String ca = files.path(Schema.NOTIFY_TARGETS, mail.ca());
+        return new NotifySettings.Mail(mail.uri(), mail.from(), mail.to(), mail.tls(), ca, mail.helo());
     }
 
     private static List<NotifySettings.Target> read(Given given) throws UnfitException {
@@ -47,14 +65,26 @@ final class NotifyTargets {
     }
 
     private static NotifySettings.Mail mail(Given given) throws UnfitException {
-        if (!(given instanceof Given.Mapping mail) || !mail.entries().keySet().equals(Set.of("uri", "from", "to"))) {
-            throw new UnfitException("must have exactly the keys uri, from and to");
+        if (!(given instanceof Given.Mapping mail)
+                || !mail.entries().keySet().containsAll(REQUIRED_MAIL_KEYS)
+                || !MAIL_KEYS.containsAll(mail.entries().keySet())) {
+            throw new UnfitException("must have the keys uri, from and to; the only other keys are tls, ca and helo");
         }
         ValueType<List<String>> recipients = Types.listOf(MAILBOX).where(list -> !list.isEmpty(), "name a recipient");
-        return new NotifySettings.Mail(
+        NotifySettings.Mail target = new NotifySettings.Mail(
                 field(mail, "uri", NotifyTargets::smtpUri),
                 field(mail, "from", MAILBOX::read),
-                field(mail, "to", recipients::read));
+                field(mail, "to", recipients::read),
+                optionalField(mail, "tls", Types.choice(MailTls.class), MailTls.AUTO),
+                optionalField(mail, "ca", Types.text(), ""),
+                optionalField(mail, "helo", HELO, ""));
+        if (target.implicitTls() && target.tls() == MailTls.NONE) {
+            throw new UnfitException("tls: none contradicts smtps://; write smtp://");
+        }
+        if (!target.ca().isEmpty() && (target.plainText() || target.tls() == MailTls.UNVERIFIED)) {
+            throw new UnfitException("ca has no effect without verified TLS; set tls: required, or remove ca");
+        }
+        return target;
     }
 
     private static Secret smtpUri(Given given) throws UnfitException {
@@ -68,6 +98,11 @@ final class NotifyTargets {
         } catch (IllegalArgumentException e) {
             throw new UnfitException(expected + "; " + e.getMessage());
         }
+    }
+
+    private static <T> T optionalField(Given.Mapping map, String name, ValueType<T> type, T otherwise)
+            throws UnfitException {
+        return map.entries().containsKey(name) ? field(map, name, type::read) : otherwise;
     }
 
     private static <T> T field(Given.Mapping map, String name, ValueType.Reading<T> reading) throws UnfitException {

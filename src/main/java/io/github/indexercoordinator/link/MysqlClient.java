@@ -9,9 +9,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.core.net.TrustOptions;
 import io.vertx.mysqlclient.MySQLConnectOptions;
 import io.vertx.mysqlclient.SslMode;
 import io.vertx.mysqlclient.spi.MySQLDriver;
@@ -19,13 +17,10 @@ import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.PoolOptions;
 import io.vertx.sqlclient.SqlConnection;
 import io.vertx.sqlclient.spi.connection.ConnectionFactory;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** A Vert.x client for one connection, whose socket can be closed even while the server is unresponsive. */
@@ -143,29 +138,11 @@ final class MysqlClient {
     private static ClientSSLOptions encryption(TlsSettings tls) {
         ClientSSLOptions ssl = new ClientSSLOptions()
                 .setHostnameVerificationAlgorithm(tls.verifyHost() ? "HTTPS" : "")
-                .setTrustOptions(trust(tls));
+                .setTrustOptions(TrustedCertificates.of(tls.ca()));
         if (!tls.certificate().isEmpty()) {
             ssl.setKeyCertOptions(
                     new PemKeyCertOptions().setCertValue(pem(tls.certificate())).setKeyValue(pem(tls.key())));
         }
         return ssl;
-    }
-
-    private static TrustOptions trust(TlsSettings tls) {
-        return tls.ca().isEmpty()
-                ? TrustOptions.wrap(ofJvm().getTrustManagers()[0])
-                : new PemTrustOptions().addCertValue(pem(tls.ca()));
-    }
-
-    // The client refuses to verify without being told whom to trust, and has no word for "whom the JVM trusts".
-    private static TrustManagerFactory ofJvm() {
-        try {
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            @Nullable KeyStore standard = null;
-            factory.init(standard);
-            return factory;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the JVM has no trusted certificates; set mysql.tls.ca", e);
-        }
     }
 }

@@ -6,7 +6,6 @@ import static io.github.indexercoordinator.link.ConnectionSettings.pem;
 import io.github.indexercoordinator.config.TlsSettings;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import io.vertx.redis.client.RedisOptions;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -61,10 +60,8 @@ final class RedisClient {
         network.setSsl(true)
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setSslHandshakeTimeout(connectLimit(address.timeout()).toMillis())
-                .setHostnameVerificationAlgorithm(tls.verifyHost() ? "HTTPS" : "");
-        if (!tls.ca().isEmpty()) {
-            network.setTrustOptions(new PemTrustOptions().addCertValue(pem(tls.ca())));
-        }
+                .setHostnameVerificationAlgorithm(tls.verifyHost() ? "HTTPS" : "")
+                .setTrustOptions(TrustedCertificates.of(tls.ca()));
         if (!tls.certificate().isEmpty()) {
             network.setKeyCertOptions(
                     new PemKeyCertOptions().addCertValue(pem(tls.certificate())).addKeyValue(pem(tls.key())));

@@ -2,9 +2,11 @@ package io.github.indexercoordinator.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.indexercoordinator.link.TrustedCertificates;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
@@ -25,7 +27,8 @@ final class HttpPost {
     /** Succeeds only for a 2xx status. A redirect fails, because following it would drop or disclose the body. */
     static Future<Void> send(Vertx vertx, String url, JsonObject body) {
         // Closing a client of its own also aborts a request that timed out, in whatever state it is.
-        HttpClient client = vertx.createHttpClient();
+        HttpClient client =
+                vertx.createHttpClient(new HttpClientOptions().setTrustOptions(TrustedCertificates.standard()));
         return Future.succeededFuture(url)
                 .map(HttpPost::options)
                 .recover(invalid -> Future.failedFuture("the URL is invalid"))

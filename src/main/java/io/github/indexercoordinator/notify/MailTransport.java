@@ -1,14 +1,15 @@
 package io.github.indexercoordinator.notify;
 
 import io.github.indexercoordinator.config.NotifySettings;
+import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import io.github.indexercoordinator.config.ServerUri;
+import io.github.indexercoordinator.link.TrustedCertificates;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.mail.MailClient;
 import io.vertx.ext.mail.MailConfig;
 import io.vertx.ext.mail.MailMessage;
 import io.vertx.ext.mail.StartTLSOptions;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +17,9 @@ import org.slf4j.LoggerFactory;
 /** Sends a notification as a plain-text mail. */
 record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     private static final Logger LOG = LoggerFactory.getLogger(MailTransport.class);
-    private static final Set<String> LOCAL_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "[::1]");
+
+    /** All of the client's methods except XOAUTH2, which would present the password as an OAuth token. */
+    private static final String PASSWORD_METHODS = "NTLM DIGEST-MD5 CRAM-SHA256 CRAM-SHA1 CRAM-MD5 LOGIN PLAIN";
 
     Future<Void> send(Notification message) {
         MailMessage mail = new MailMessage()
@@ -25,38 +28,48 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
                 .setSubject(message.title())
                 .setText(message.text())
                 .addHeader("Auto-Submitted", "auto-generated");
-        MailClient client =
-                MailClient.create(vertx, settings(ServerUri.parse(target.uri().value())));
+        MailClient client = MailClient.create(vertx, settings());
         // Closing waits for the server's reply, which must not delay the result.
         return client.sendMail(mail)
                 .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .onComplete(sent ->
                         client.close().onFailure(cause -> LOG.debug("the mail connection did not close", cause)))
+                .recover(cause -> Future.failedFuture(MailErrors.explain(target, cause)))
                 .mapEmpty();
     }
 
-    private static MailConfig settings(ServerUri server) {
-        boolean implicitTls = server.scheme().equals("smtps");
+    private MailConfig settings() {
+        ServerUri server = target.server();
         MailConfig settings = new MailConfig()
                 .setHostname(server.host())
-                .setPort(server.portOr(implicitTls ? 465 : 25))
-                .setSsl(implicitTls)
-                .setStarttls(implicitTls ? StartTLSOptions.DISABLED : startTls(server))
-                .setHostnameVerificationAlgorithm("HTTPS")
+                .setPort(server.portOr(target.implicitTls() ? 465 : 25))
+                .setSsl(target.implicitTls())
+                .setStarttls(startTls())
+                .setAuthMethods(PASSWORD_METHODS)
                 .setConnectTimeout((int) Channel.TIMEOUT.toMillis())
                 .setIdleTimeout((int) Channel.TIMEOUT.toSeconds())
                 .setKeepAlive(false);
+        if (target.tls() == MailTls.UNVERIFIED) {
+            settings.setTrustAll(true);
+        } else if (!target.plainText()) {
+            // The client verifies the host name only if its verification algorithm is left unset.
+            settings.setTrustOptions(TrustedCertificates.of(target.ca()));
+        }
+        if (!target.helo().isEmpty()) {
+            settings.setOwnHostname(target.helo());
+        }
         return server.user().isEmpty()
                 ? settings
                 : settings.setUsername(server.user())
                         .setPassword(server.password().value());
     }
 
-    /** A local relay usually has a self-signed certificate. A password never leaves the host unencrypted. */
-    private static StartTLSOptions startTls(ServerUri server) {
-        if (LOCAL_HOSTS.contains(server.host())) {
+    private StartTLSOptions startTls() {
+        if (target.implicitTls() || target.plainText()) {
             return StartTLSOptions.DISABLED;
         }
-        return server.user().isEmpty() ? StartTLSOptions.OPTIONAL : StartTLSOptions.REQUIRED;
+        boolean optional =
+                target.tls() == MailTls.AUTO && target.server().user().isEmpty();
+        return optional ? StartTLSOptions.OPTIONAL : StartTLSOptions.REQUIRED;
     }
 }

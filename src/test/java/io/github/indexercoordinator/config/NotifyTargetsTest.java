@@ -2,6 +2,9 @@ package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.NotifySettings.MailTls;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,21 @@ class NotifyTargetsTest {
                         new NotifySettings.Mail(new Secret("smtps://c"), "Cron <x@c>", List.of("y@c")));
     }
 
+    @Test
+    void theMailCaIsRelativeToTheConfigurationAndMustExist() throws IOException {
+        String yaml = """
+                notify:
+                  targets:
+                    - mail: { uri: smtp://h, from: a@b, to: a@b, tls: required, ca: ca.pem, helo: "[192.0.2.1]" }
+                """;
+        assertThat(load().faultsOf(yaml)).singleElement().asString().contains("notify.targets", "ca.pem");
+
+        String ca = Files.createFile(folder.resolve("ca.pem")).toString();
+        assertThat(load().of(yaml).notifications().targets())
+                .containsExactly(new NotifySettings.Mail(
+                        new Secret("smtp://h"), "a@b", List.of("a@b"), MailTls.REQUIRED, ca, "[192.0.2.1]"));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -42,6 +60,12 @@ class NotifyTargetsTest {
                 "{ slack: http://hunter2, webhook: http://b }",
                 "mail: { uri: 'smtp://u:hunter2%@h', from: a@b, to: a@b }",
                 "mail: { uri: smtp://h, from: \"a@b\\nBcc: c@d\", to: a@b }",
+                "mail: { uri: smtp://h, from: a@b, to: a@b, tls: maybe }",
+                "mail: { uri: smtps://h, from: a@b, to: a@b, tls: none }",
+                "mail: { uri: smtp://h, from: a@b, to: a@b, tls: unverified, ca: c.yaml }",
+                "mail: { uri: smtp://localhost, from: a@b, to: a@b, ca: c.yaml }",
+                "mail: { uri: smtp://h, from: a@b, to: a@b, helo: \"a\\nRSET\" }",
+                "mail: { uri: smtp://h, from: a@b, to: a@b, password: hunter2 }",
                 "mail: { uri: smtp://h }"
             })
     void invalidTargetIsReportedWithItsLineButNotItsUrl(String target) {
