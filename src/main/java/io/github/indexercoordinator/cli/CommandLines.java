@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.NativeText;
+import io.github.indexercoordinator.log.StandardStream;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.util.Map;
@@ -79,19 +80,19 @@ public final class CommandLines {
         public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
             PrintWriter err = command.getErr();
             if (failure instanceof ConfigurationException faulty) {
-                faulty.faults().forEach(fault -> err.println(Terminal.text(fault)));
+                faulty.faults().forEach(fault -> print(err, Terminal.text(fault)));
                 return ExitCode.CONFIGURATION.value();
             }
             if (failure instanceof CommandFailure expected) {
-                err.println(Terminal.text(expected.getMessage()) + whereToLook(expected));
+                print(err, Terminal.text(expected.getMessage()) + whereToLook(expected));
                 return expected.exitCode();
             }
             if (failure instanceof CommandStartException unfitHost) {
-                err.println(Terminal.text(unfitHost.getMessage()));
+                print(err, Terminal.text(unfitHost.getMessage()));
                 return ExitCode.CONFIGURATION.value();
             }
             if (failure instanceof InvalidPathException path && !NativeText.survives(path.getInput())) {
-                err.println(Terminal.text(NativeText.refusal("the path " + path.getInput())));
+                print(err, Terminal.text(NativeText.refusal("the path " + path.getInput())));
                 return ExitCode.CONFIGURATION.value();
             }
             return internal(failure, err);
@@ -106,9 +107,15 @@ public final class CommandLines {
                     : "";
         }
 
+        private static void print(PrintWriter err, String message) {
+            err.println(StandardStream.ERR.asError(message));
+        }
+
         private int internal(Exception failure, PrintWriter err) {
-            err.println("internal error: " + Terminal.text(failure.toString())
-                    + (root.verbose() ? "" : " (repeat with -v for the stack trace)"));
+            print(
+                    err,
+                    "internal error: " + Terminal.text(failure.toString())
+                            + (root.verbose() ? "" : " (repeat with -v for the stack trace)"));
             if (root.verbose()) {
                 failure.printStackTrace(err);
             }

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.doctor.CommandChecks;
 import io.github.indexercoordinator.guard.NativeText;
+import io.github.indexercoordinator.log.StandardStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -30,7 +31,7 @@ public final class ProcessEncoding {
             }
             return commandLine.get().setOut(out).setErr(err).execute(NativeText.exactArguments(arguments));
         } catch (CommandFailure | IOException e) {
-            err.println(e.getMessage());
+            err.println(StandardStream.ERR.asError(String.valueOf(e.getMessage())));
             return ExitCode.CONFIGURATION.value();
         }
     }

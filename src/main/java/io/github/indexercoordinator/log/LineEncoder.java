@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map.Entry;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,15 +32,20 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
     private static final byte[] NOTHING = {};
 
     private Format format = Format.LOGFMT;
+    private Function<Level, String> prefix = level -> "";
 
     /** {@code logfmt} (if not set) or {@code json}. */
     public void setFormat(String name) {
         format = Format.valueOf(name.toUpperCase(Locale.ROOT));
     }
 
+    void setPrefix(Function<Level, String> prefix) {
+        this.prefix = prefix;
+    }
+
     @Override
     public byte[] encode(ILoggingEvent event) {
-        return (format.line(fields(event)) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (prefix.apply(event.getLevel()) + format.line(fields(event)) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class LogSetup {
 
     /** Before and without anything else: warnings to standard error, for standard output belongs to the command. */
     static void forCommand(LoggerContext context) {
-        ConsoleAppender<ILoggingEvent> console = console(context, "logfmt", "System.err");
+        ConsoleAppender<ILoggingEvent> console = console(context, "logfmt", StandardStream.ERR);
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
         // A command says by itself that a store does not respond, and does not try for ever.
         context.getLogger(CONNECTIONS).setLevel(Level.ERROR);
@@ -64,7 +64,7 @@ public final class LogSetup {
         if (!isLeftToUser() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.reset();
             NeverBlockingAppender appender = new NeverBlockingAppender(context, QUEUED_LINES);
-            appender.addAppender(console(context, format, "System.out"));
+            appender.addAppender(console(context, format, StandardStream.OUT));
             appender.start();
             context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
             setLevel(level);
@@ -98,14 +98,15 @@ public final class LogSetup {
         }
     }
 
-    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String format, String target) {
+    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String format, StandardStream stream) {
         LineEncoder encoder = new LineEncoder();
         encoder.setContext(context);
         encoder.setFormat(format);
+        encoder.setPrefix(stream::prefix);
         encoder.start();
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setContext(context);
-        console.setTarget(target);
+        console.setTarget(stream.logbackTarget());
         console.setEncoder(encoder);
         console.start();
         return console;
