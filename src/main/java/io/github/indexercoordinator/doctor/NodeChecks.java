@@ -21,8 +21,20 @@ public final class NodeChecks {
             findings.add(Finding.warning(
                     NODES, "the list of nodes could not be read", "check the store user's permissions"));
         }
+        if (lacksLocalNode(fleet)) {
+            findings.add(Finding.warning(
+                    NODES,
+                    "this server's node, " + fleet.configuration().node() + ", is not running",
+                    "run sudo systemctl start indexer-coordinator, unless this server needs no node"));
+        }
         HealthRules.evaluate(fleet).problems().forEach(problem -> findings.add(finding(problem, fleet)));
         return findings;
+    }
+
+    /** A clean stop is no problem of the fleet. The health rules report a fleet without any node. */
+    private static boolean lacksLocalNode(FleetSnapshot fleet) {
+        List<String> running = fleet.liveNodes().stream().map(Member::name).toList();
+        return !running.isEmpty() && !running.contains(fleet.configuration().node());
     }
 
     private static Finding version(Member node, String version) {

@@ -99,6 +99,16 @@ final class NodeRulesTest {
     }
 
     @Test
+    void doctorWarnsIfOnlyOtherNodesAreRunning() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.node("web1", Duration.ofDays(2), fleet.configuration, new JsonObject());
+        assertThat(NodeChecks.of(fleet.build(), "0.2.0"))
+                .filteredOn(finding -> finding.grade() == Finding.Grade.WARNING)
+                .extracting(Finding::what)
+                .containsExactly("this server's node, web1, is not running");
+    }
+
+    @Test
     void doctorWarnsOfDistantVersions() throws Exception {
         FleetSnapshot fleet = new SnapshotBuilder("").build();
         assertThat(NodeChecks.of(fleet, "0.3.1")).extracting(Finding::grade).containsOnly(Finding.Grade.OK);
