@@ -120,7 +120,7 @@ magento:
 
 stop:
   # How long a stopping node waits for running jobs before it kills them. Keep wait + lock.killGrace + 5s below
-  # systemd's TimeoutStopSec or Kubernetes' terminationGracePeriodSeconds.
+  # Kubernetes' terminationGracePeriodSeconds. The systemd unit allows any value.
   wait: 0s
 
 http:

@@ -29,6 +29,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -46,8 +47,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ForegroundNode implements NodeRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ForegroundNode.class);
-    // What stopping may take beyond stop.wait and the longest killGrace; systemd's limit is to be 5 s above these.
+    // What stopping may take beyond stop.wait and the longest killGrace.
     private static final Duration STOPPING_MARGIN = Duration.ofSeconds(4);
+    // Closing Vert.x and the log, and leaving the JVM.
+    private static final Duration EXIT_MARGIN = Duration.ofSeconds(20);
 
     private enum Task {
         RELOAD,
@@ -59,6 +62,7 @@ final class ForegroundNode implements NodeRunner {
     private final CompletableFuture<Void> signalled = new CompletableFuture<>();
     private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     private volatile @Nullable Vertx working;
+    private Set<String> handledSignals = Set.of();
 
     /**
      * A node that is not started yet.
@@ -74,7 +78,7 @@ final class ForegroundNode implements NodeRunner {
     /** Handles signals from here on, so that a SIGHUP during startup causes a reload instead of killing the JVM. */
     @Override
     public void prepare() {
-        Signals.pass(signal -> {
+        handledSignals = Signals.pass(signal -> {
             if (signal.name().equals("HUP")) {
                 tasks.add(Task.RELOAD);
                 return;
@@ -110,6 +114,10 @@ final class ForegroundNode implements NodeRunner {
         if (ThisUser.isRoot()) {
             LOG.warn("this node and its jobs run as root; run it as the user that owns the application's files");
         }
+        if (!handledSignals.contains("HUP")) {
+            LOG.warn(
+                    "SIGHUP is ignored, so the configuration cannot be reloaded; start the node without nohup or -Xrs");
+        }
         Secret token = token(configuration);
         HostResources host = hosts.call();
         Vertx vertx = NodeVertx.start(host.metrics());
@@ -144,12 +152,22 @@ final class ForegroundNode implements NodeRunner {
         Thread reloads = new Thread(() -> serveReloads(new Reloader(node, InstantSource.system())), "reload");
         reloads.setDaemon(true);
         reloads.start();
+        reportReadiness(node);
         signalled.get();
         stop(
                 vertx,
                 deployment,
                 Duration.ofMillis(killTimeMs.get())
                         .plus(node.configuration().current().stop().waitFor()));
+    }
+
+    /** A node that is still connecting would miss triggers. A store that is down does not prevent the start. */
+    private void reportReadiness(NodeVerticle node) throws InterruptedException {
+        CompletableFuture.anyOf(node.connectionsTried().toCompletionStage().toCompletableFuture(), signalled)
+                .join();
+        if (!signalled.isDone()) {
+            SystemdNotifier.ready();
+        }
     }
 
     /** Reloads after each SIGHUP, and asks Magento for its indexers on request. */
@@ -179,9 +197,11 @@ final class ForegroundNode implements NodeRunner {
                         : failure);
     }
 
-    private static void stop(Vertx vertx, String deployment, Duration limit) {
+    private static void stop(Vertx vertx, String deployment, Duration limit) throws InterruptedException {
+        Future<?> stopped = vertx.undeploy(deployment);
+        SystemdNotifier.extendStopTimeout(limit.plus(EXIT_MARGIN));
         try {
-            vertx.undeploy(deployment).await(limit.toMillis(), TimeUnit.MILLISECONDS);
+            stopped.await(limit.toMillis(), TimeUnit.MILLISECONDS);
             LOG.info("stopped");
         } catch (TimeoutException slow) {
             LOG.atError()

@@ -1,8 +1,11 @@
 package io.github.indexercoordinator.cli;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -24,18 +27,27 @@ public final class Signals {
         }
     }
 
-    /** From now on these signals no longer end the JVM, but are told, on a thread of the JVM's. */
-    public static void pass(Consumer<Signal> listener) {
+    /**
+     * From now on, HUP, INT and TERM call the listener on a JVM thread instead of terminating the JVM.
+     *
+     * @return the names of the handled signals. The JVM cannot handle one that was ignored when it started.
+     */
+    @CanIgnoreReturnValue
+    public static Set<String> pass(Consumer<Signal> listener) {
+        Set<String> handled = new HashSet<>();
         try {
             for (Signal signal : PASSED_ON) {
-                pass(signal, listener);
+                if (pass(signal, listener)) {
+                    handled.add(signal.name());
+                }
             }
+            return handled;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this JVM has no sun.misc.Signal", e);
         }
     }
 
-    private static void pass(Signal signal, Consumer<Signal> listener) throws ReflectiveOperationException {
+    private static boolean pass(Signal signal, Consumer<Signal> listener) throws ReflectiveOperationException {
         Class<?> type = Class.forName("sun.misc.Signal");
         Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
         Object handler = Proxy.newProxyInstance(
@@ -45,9 +57,11 @@ public final class Signals {
                 });
         Object raw = type.getConstructor(String.class).newInstance(signal.name());
         try {
-            type.getMethod("handle", type, handlerType).invoke(null, raw, handler);
-        } catch (InvocationTargetException ignored) {
-            // Who started us has it ignored (nohup, a shell's background job): so it stays.
+            Object previous = type.getMethod("handle", type, handlerType).invoke(null, raw, handler);
+            return !handlerType.getField("SIG_IGN").get(null).equals(previous);
+        } catch (InvocationTargetException reserved) {
+            // The JVM was started with -Xrs.
+            return false;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.guard;
 
 import io.github.indexercoordinator.config.CallerLocale;
 import io.github.indexercoordinator.config.JarText;
+import io.github.indexercoordinator.config.NodeVariables;
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
 import io.github.indexercoordinator.time.BootClock;
 import java.io.IOException;
@@ -163,7 +164,7 @@ public final class GuardLauncher implements CommandLauncher {
 
     private static void setEnvironment(Map<String, String> environment, GuardedCommand command) {
         if (command.streams() == Streams.CAPTURED) {
-            environment.keySet().removeIf(name -> name.startsWith("COORDINATOR_"));
+            environment.keySet().removeIf(NodeVariables::isPrivate);
         }
         // The guard tells its command, and is no process of the run itself.
         command.environment().forEach((name, value) -> {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.CallerLocale;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.NodeVariables;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +45,7 @@ final class BoundedProcess {
                 .redirectError(NOTHING);
         builder.environment().clear();
         environment.forEach((name, value) -> {
-            if (!name.startsWith("COORDINATOR_")) {
+            if (!NodeVariables.isPrivate(name)) {
                 builder.environment().put(name, value);
             }
         });

@@ -458,6 +458,15 @@ final class Node implements Readiness, StoreHealth.Listener {
         new PastSuccesses(metrics.successes(), history(), servers.operations()).read();
     }
 
+    Future<?> connectionsTried() {
+        List<Future<?>> attempts = new ArrayList<>();
+        for (Servers each : List.of(servers, doorServers)) {
+            each.locks().members().forEach(store -> attempts.add(each.health().firstOf(store.name())));
+        }
+        redisTriggers.forEach(source -> attempts.add(source.subscriptionTried()));
+        return Future.join(attempts).otherwiseEmpty();
+    }
+
     /** Fails if Redis is not what is configured. */
     Future<Void> fit() {
         return servers.fit();

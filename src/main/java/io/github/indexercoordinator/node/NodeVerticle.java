@@ -14,6 +14,7 @@ import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ public final class NodeVerticle extends VerticleBase {
     Future<?> apply(Configuration next) {
         JobRegistry jobs = registry;
         return jobs == null ? Future.failedFuture("the node has not started") : jobs.apply(next);
+    }
+
+    /** Succeeds when every store connection is open or has failed once. Call it after the deployment. */
+    public Future<?> connectionsTried() {
+        return Objects.requireNonNull(parts).connectionsTried();
     }
 
     /** The port of the HTTP interface, once started. From any thread. */

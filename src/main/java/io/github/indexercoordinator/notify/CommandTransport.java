@@ -3,6 +3,7 @@ package io.github.indexercoordinator.notify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.CallerLocale;
+import io.github.indexercoordinator.config.NodeVariables;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -32,7 +33,7 @@ record CommandTransport(Vertx vertx, List<String> command) {
     private void run(Notification message, CompletableFuture<Void> result) throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().keySet().removeIf(name -> name.startsWith("COORDINATOR_"));
+        builder.environment().keySet().removeIf(NodeVariables::isPrivate);
         CallerLocale.restore(builder.environment());
         Process process = builder.start();
         long timer = vertx.setTimer(Channel.TIMEOUT.toMillis(), expired -> {

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.trigger.ParsedTriggers;
 import io.github.indexercoordinator.trigger.TriggerIntake;
 import io.github.indexercoordinator.trigger.TriggerParser;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ public final class RedisTriggerVerticle extends VerticleBase implements RedisSub
     private final TriggerIntake intake;
     private final List<Channel> beside;
     private final FirstBringers bringers;
+    private final Promise<Void> tried = Promise.promise();
     private volatile @Nullable RedisSubscription subscription;
 
     /**
@@ -76,13 +78,20 @@ public final class RedisTriggerVerticle extends VerticleBase implements RedisSub
         return listening != null && listening.isConfirmed();
     }
 
+    /** Succeeds when the first attempt to subscribe has succeeded or failed. */
+    public Future<Void> subscriptionTried() {
+        return tried.future();
+    }
+
     @Override
     public void confirmed() {
+        tried.tryComplete();
         LOG.info("listening for triggers on {} of {}", channel, redis.title());
     }
 
     @Override
     public void lost(LinkFailure cause) {
+        tried.tryComplete();
         LOG.warn(
                 "not listening for triggers on {} of {}: this node misses triggers until it reconnects",
                 channel,

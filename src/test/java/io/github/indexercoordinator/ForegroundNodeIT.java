@@ -1,0 +1,59 @@
+package io.github.indexercoordinator;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a node reacts to the way it was started. {@code scripts/test-packages} covers a real systemd. */
+class ForegroundNodeIT {
+    @TempDir
+    Path folder;
+
+    @Test
+    void ignoredSighupCausesAWarning() throws Exception {
+        assertThat(runUntil("msg=started", "--ignore-signal=HUP")).contains("level=warn msg=\"SIGHUP is ignored");
+    }
+
+    @Test
+    void failedReadinessMessageIsLoggedAndTheNodeKeepsRunning() throws Exception {
+        assertThat(runUntil("cannot send READY=1", "NOTIFY_SOCKET=" + folder.resolve("missing")))
+                .contains("msg=stopped");
+    }
+
+    @Test
+    void redirectedOutputHasNoJournalPriorities() throws Exception {
+        assertThat(runUntil("msg=started", "JOURNAL_STREAM=8:1").lines())
+                .allSatisfy(line -> assertThat(line).startsWith("ts=").doesNotContain("SIGHUP", "systemd"));
+    }
+
+    private String runUntil(String message, String envArgument) throws Exception {
+        Path log = folder.resolve("log");
+        Path configuration = Files.writeString(folder.resolve("coordinator.yaml"), """
+                redis: { topology: none }
+                http: { port: 0, token: not-a-secret }
+                """);
+        String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
+        ProcessBuilder builder = new ProcessBuilder("env", "--unset=NOTIFY_SOCKET", "--default-signal", envArgument);
+        builder.command()
+                .addAll(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+        builder.command().addAll(List.of(Main.class.getName(), "-c", configuration.toString(), "run"));
+        Process node = builder.redirectOutput(log.toFile()).start();
+        try {
+            eventually(
+                    message, Duration.ofSeconds(60), () -> Files.readString(log).contains(message));
+            node.destroy();
+            assertThat(node.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(node.exitValue()).isZero();
+            return Files.readString(log);
+        } finally {
+            node.destroyForcibly();
+        }
+    }
+}
