@@ -99,7 +99,11 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
         Map<String, IndexerSettings> indexers = new LinkedHashMap<>();
         reader.groups(ids).forEach((id, groups) -> indexers.put(id, reader.read(id, groups)));
         reader.refuseNamesOfGroups(indexers.values());
-        new JobPolicyReader(values).checkDependencies(indexers);
+        JobDependencies dependencies = new JobDependencies(values, indexers);
+        dependencies.checkGraph();
+        if (values.get(Schema.REDIS_TOPOLOGY) != Topology.NONE || values.has(Schema.MYSQL_URI.path())) {
+            dependencies.checkLedgerSizes();
+        }
         indexers.values().forEach(new JobWarnings(values, substitution)::check);
         return indexers;
     }

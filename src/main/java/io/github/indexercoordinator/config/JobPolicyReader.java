@@ -1,14 +1,10 @@
 package io.github.indexercoordinator.config;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
-/** Reads each job's {@link JobPolicy} and validates the dependencies between jobs. */
+/** Reads each job's {@link JobPolicy}. */
 record JobPolicyReader(Values values) {
     /** Reports invalid defaults even if no job inherits them. */
     JobPolicy defaults() {
@@ -40,34 +36,5 @@ record JobPolicyReader(Values values) {
 
     private static Optional<Duration> unlessZero(Duration duration) {
         return duration.isZero() ? Optional.empty() : Optional.of(duration);
-    }
-
-    /** Reports unknown jobs and cycles in {@code after}. */
-    void checkDependencies(Map<String, IndexerSettings> jobs) {
-        Set<String> visited = new HashSet<>();
-        jobs.values().forEach(job -> visit(job, jobs, new ArrayList<>(), visited));
-    }
-
-    private void visit(IndexerSettings job, Map<String, IndexerSettings> jobs, List<String> path, Set<String> visited) {
-        if (!visited.add(job.id())) {
-            return;
-        }
-        String key = values.origin(job.id(), Schema.AFTER);
-        path.add(job.id());
-        for (String name : job.policy().after()) {
-            IndexerSettings upstream = jobs.get(name);
-            if (upstream == null) {
-                String hint = NearestKey.nearest(name, jobs.keySet().stream())
-                        .map(nearest -> "did you mean " + nearest + "?")
-                        .orElse("define it under indexers");
-                values.fault(key, "unknown job " + Types.quote(name) + "; " + hint);
-            } else if (path.contains(name)) {
-                String cycle = String.join(" after ", path.subList(path.indexOf(name), path.size()));
-                values.fault(key, "forms a cycle (" + cycle + " after " + name + "); remove one of these dependencies");
-            } else {
-                visit(upstream, jobs, path, visited);
-            }
-        }
-        path.remove(path.size() - 1);
     }
 }

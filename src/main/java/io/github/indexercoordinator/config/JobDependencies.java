@@ -1,0 +1,108 @@
+package io.github.indexercoordinator.config;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Validates the graph that the jobs' {@code after} settings form. */
+record JobDependencies(Values values, Map<String, IndexerSettings> jobs) {
+    private static final int SHOWN_OF_CYCLE = 10;
+
+    // What a ledger stores for each parent (besides its name), for its recent triggers, and for each dependent.
+    private static final int PARENT_BYTES = 56;
+    private static final int TRIGGER_ID_BYTES = 36;
+    private static final int MAX_TRIGGER_IDS = 50;
+    private static final int DEPENDENT_BYTES = 19;
+
+    // The rest of a ledger, which grows with failures and pauses.
+    private static final int MIN_OTHER_BYTES = 300;
+    private static final int MAX_OTHER_BYTES = 6_000;
+
+    /** Reports unknown jobs and cycles. */
+    void checkGraph() {
+        Set<String> visited = new HashSet<>();
+        for (IndexerSettings job : jobs.values()) {
+            if (visited.add(job.id())) {
+                visit(job, visited);
+            }
+        }
+    }
+
+    /** A depth-first search without recursion, because a chain can be thousands of jobs long. */
+    private void visit(IndexerSettings start, Set<String> visited) {
+        Deque<Step> stack = new ArrayDeque<>(List.of(new Step(start)));
+        Set<String> path = new LinkedHashSet<>(List.of(start.id()));
+        while (!stack.isEmpty()) {
+            Step step = stack.element();
+            if (!step.parents().hasNext()) {
+                path.remove(stack.pop().job());
+                continue;
+            }
+            String name = step.parents().next();
+            IndexerSettings parent = jobs.get(name);
+            if (parent == null) {
+                reportUnknown(step.job(), name);
+            } else if (path.contains(name)) {
+                reportCycle(
+                        step.job(),
+                        path.stream().dropWhile(job -> !job.equals(name)).toList());
+            } else if (visited.add(name)) {
+                stack.push(new Step(parent));
+                path.add(name);
+            }
+        }
+    }
+
+    private record Step(String job, Iterator<String> parents) {
+        Step(IndexerSettings job) {
+            this(job.id(), job.policy().after().iterator());
+        }
+    }
+
+    private void reportUnknown(String job, String name) {
+        String hint = NearestKey.nearest(name, jobs.keySet().stream())
+                .map(nearest -> "did you mean " + nearest + "?")
+                .orElse("define it under indexers");
+        values.fault(values.origin(job, Schema.AFTER), "unknown job " + Types.quote(name) + "; " + hint);
+    }
+
+    private void reportCycle(String job, List<String> cycle) {
+        String shown = cycle.size() > SHOWN_OF_CYCLE
+                ? String.join(" after ", cycle.subList(0, SHOWN_OF_CYCLE)) + " … after " + job
+                : String.join(" after ", cycle);
+        values.fault(
+                values.origin(job, Schema.AFTER),
+                "forms a cycle (" + shown + " after " + cycle.get(0) + "); remove one of these dependencies");
+    }
+
+    /** Refuses a job whose dependencies cannot fit into a stored ledger, and warns if they might not. */
+    void checkLedgerSizes() {
+        Map<String, Integer> dependents = new HashMap<>();
+        jobs.values().forEach(job -> job.policy().after().forEach(parent -> dependents.merge(parent, 1, Integer::sum)));
+        jobs.forEach((id, job) -> checkLedgerSize(id, job.policy().after(), dependents.getOrDefault(id, 0)));
+    }
+
+    private void checkLedgerSize(String job, List<String> parents, int dependents) {
+        int bytes =
+                parents.stream().mapToInt(name -> PARENT_BYTES + name.length()).sum()
+                        + Math.min(parents.size(), MAX_TRIGGER_IDS) * TRIGGER_ID_BYTES
+                        + dependents * DEPENDENT_BYTES;
+        if (bytes + MAX_OTHER_BYTES <= Limits.LEDGER_BYTES) {
+            return;
+        }
+        String path = Schema.INDEXERS + "." + job;
+        String cause = "runs after " + parents.size() + " jobs and before " + dependents + ", so its stored state ";
+        String effect = " exceed " + Limits.LEDGER_BYTES + " bytes; spread these dependencies over intermediate jobs";
+        if (bytes + MIN_OTHER_BYTES > Limits.LEDGER_BYTES) {
+            values.fault(path, cause + "would" + effect);
+        } else {
+            values.warn(path, cause + "may" + effect);
+        }
+    }
+}
