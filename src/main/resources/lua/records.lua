@@ -2,14 +2,21 @@
 -- KEYS: the hash of one kind
 -- ARGV: none to read all records; a name to read one; name, seen version, version, text, ttl in ms to write one
 -- A read returns {clock in µs, {{name, version, text, ms left}, ...}}. A write returns 1 if applied, otherwise 0.
+-- A field without a valid version and expiry is returned with version -1, and any write replaces it.
+local MAX_VERSION, MAX_EXPIRY_MS = 9e15, 9e12 -- RecordStore.MAX_MICROS
+-- Longer names and texts are cut to a length that the reader still recognizes as excessive.
+local NAME_BYTES, FIELD_BYTES = 301, 16000
 local hash, name = KEYS[1], ARGV[1]
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
 
 local function unexpired(field, stored)
   if not stored then return nil end
-  local version, expiry, text = stored:match('^(%d+) (%d+) (.*)$')
-  if version and tonumber(expiry) > now then return {field, version, text, expiry - now} end
+  local version, expiry, text = stored:sub(1, FIELD_BYTES):match('^(%d+) (%d+) (.*)$')
+  if not version or tonumber(version) > MAX_VERSION or tonumber(expiry) > MAX_EXPIRY_MS then
+    return {field:sub(1, NAME_BYTES), '-1', '', 0}
+  end
+  if tonumber(expiry) > now then return {field:sub(1, NAME_BYTES), version, text, expiry - now} end
   -- pcall: reading must also work for a user without HDEL.
   redis.pcall('HDEL', hash, field)
   return nil

@@ -122,7 +122,8 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
                         .map(job -> JobStatus.of(job, lock(job.id())))
                         .toList(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     private LockStatus lock(String indexer) {

@@ -259,8 +259,10 @@ public record StatusText(Configuration configuration, boolean coloured) {
         fleet.nodes()
                 .get()
                 .uncertain()
-                .forEach(node ->
-                        lines.add(Terminal.text(node.name() + " has not sent a heartbeat since the store outage.")));
+                .forEach(node -> lines.add(Terminal.text(node.name()
+                        + (fleet.hasSkippedHeartbeat(node.name())
+                                ? " has an unreadable heartbeat."
+                                : " has not sent a heartbeat since the store outage."))));
         return lines;
     }
 

@@ -62,6 +62,8 @@ public final class Limits {
     public static final int EVENTS_CHARACTERS = 1_000_000;
     /** What a lock store remembers of an indexer; {@code lua/read-ledger.lua} and {@code schema.sql} have it too. */
     public static final int LEDGER_BYTES = 16_000;
+    /** The value of a shared record, which must fit the ledger's MySQL column together with its envelope. */
+    public static final int RECORD_BYTES = 15_000;
     /** Of a lock's owner, as it is shown; {@code lua/store.lua} has it too. */
     public static final int OWNER_CHARACTERS = 200;
 

@@ -20,15 +20,20 @@ import org.slf4j.LoggerFactory;
 /** Keeps each job's {@link Expectation} in the shared records. Confined to one context. */
 final class Expectations {
     private static final Logger LOG = LoggerFactory.getLogger(Expectations.class);
-    private static final String KIND = "expected";
+    static final String KIND = "expected";
     private static final Duration KEPT = Duration.ofDays(400);
 
     private final SharedRecords records;
     private final Map<String, Expectation> byJob = new HashMap<>();
+    private List<String> unreadable = List.of();
     private Future<?> writes = Future.succeededFuture();
 
     Expectations(SharedRecords records) {
         this.records = records;
+        records.validate(
+                KIND,
+                json -> json.getValue("cadence") instanceof String
+                        && new JsonFields(json).instant("since").isPresent());
     }
 
     Optional<Expectation> of(String job) {
@@ -36,9 +41,10 @@ final class Expectations {
     }
 
     Future<?> load() {
-        return records.list(KIND).onSuccess(all -> {
+        return records.contents(KIND).onSuccess(all -> {
+            unreadable = all.unreadable();
             byJob.clear();
-            for (SharedRecord record : all) {
+            for (SharedRecord record : all.records()) {
                 JsonFields fields = new JsonFields(record.value());
                 fields.instant("since")
                         .map(since -> new Expectation(fields.text("cadence"), since, fields.flag("changed")))
@@ -56,7 +62,8 @@ final class Expectations {
         Set<String> obsolete = new HashSet<>(byJob.keySet());
         for (JobStatus job : jobs) {
             String cadence = Expectation.cadenceOf(job.settings());
-            if (cadence.isEmpty()) {
+            // Replacing an unreadable record would restart the count, and so resolve an overdue job.
+            if (cadence.isEmpty() || unreadable.contains(job.name())) {
                 continue;
             }
             obsolete.remove(job.name());

@@ -98,7 +98,8 @@ final class FleetPoller {
         heartbeatAt = clock.now();
         return stores.probe()
                 .compose(probed -> publish(configuration))
-                .compose(published -> readNodes(configuration))
+                .compose(published -> sources.records().recheckSkipped())
+                .compose(checked -> readNodes(configuration))
                 .onFailure(cause -> {
                     LOG.debug("could not exchange node heartbeats: {}", cause.getMessage());
                     nodes = Optional.empty();
@@ -218,7 +219,15 @@ final class FleetPoller {
 
     private FleetSnapshot snapshot(Configuration configuration, List<JobStatus> statuses) {
         Optional<NodeReport> own = self.heartbeat(configuration, database).report();
-        return new FleetSnapshot(stores.now(), configuration, database, stores.stores(), statuses, nodes, own);
+        return new FleetSnapshot(
+                stores.now(),
+                configuration,
+                database,
+                stores.stores(),
+                statuses,
+                nodes,
+                own,
+                sources.records().skipped());
     }
 
     /** Removes this node from the membership. */

@@ -38,7 +38,8 @@ public final class FleetReader {
                             stores.stores(),
                             statuses.result(),
                             nodes.result(),
-                            Optional.empty()));
+                            Optional.empty(),
+                            sources.records().skipped()));
         });
     }
 

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.fleet;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.RedisSettings;
+import io.github.indexercoordinator.records.SkippedRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param database identifies the reader's MySQL database; empty if there is none or it is unknown
  * @param nodes empty if the heartbeats could not be read
  * @param observer the reading node's own report, which is available without a store; empty for a command
+ * @param skipped the shared records that the reader could not read
  */
 public record FleetSnapshot(
         Instant at,
@@ -24,7 +26,21 @@ public record FleetSnapshot(
         List<StoreStatus> stores,
         List<JobStatus> jobs,
         Optional<Membership> nodes,
-        Optional<NodeReport> observer) {
+        Optional<NodeReport> observer,
+        List<SkippedRecord> skipped) {
+
+    /** Whether a copy of this node's heartbeat was unreadable. */
+    public boolean hasSkippedHeartbeat(String node) {
+        return skippedNames(MemberRegistry.KIND).contains(node);
+    }
+
+    List<String> skippedNames(String kind) {
+        return skipped.stream()
+                .filter(record -> record.kind().equals(kind))
+                .map(SkippedRecord::name)
+                .toList();
+    }
+
     /** Whether enough stores are up for a job to start. */
     public boolean canLock() {
         return hasQuorum() && stores.stream().filter(StoreStatus::required).allMatch(StoreStatus::isUp);

@@ -21,6 +21,7 @@ public final class HealthRules {
             new DatabaseMismatchRule(),
             new ConfigMismatchRule(),
             new LedgerFaultRule(),
+            new SkippedRecordRule(),
             new RestoredRunRule(),
             new BlockedRule(),
             new InterruptedRule(),
@@ -37,6 +38,13 @@ public final class HealthRules {
         return ALL.stream().map(HealthRule::kind).distinct().toList();
     }
 
+    /** Whether problems of this kind can come from a node's heartbeat. */
+    static boolean isReportedByNodes(String kind) {
+        return !kinds().contains(kind)
+                || Set.of("store-down", "duplicate-node", SkippedRecordRule.KIND)
+                        .contains(kind);
+    }
+
     /** Applies every rule, and adds the problems that nodes report about themselves. */
     public static HealthReport evaluate(FleetSnapshot fleet) {
         Results results = new Results();
@@ -44,6 +52,9 @@ public final class HealthRules {
         fleet.nodes().ifPresent(results::addReportedBy);
         for (String job : jobsOfOtherNodes(fleet)) {
             kinds().forEach(kind -> results.unknown.add(new Problem.Key(kind, job)));
+        }
+        if (lacksSettingsOfOtherNodes(fleet)) {
+            results.unknownKinds.addAll(kinds());
         }
         fleet.observer().ifPresent(own -> {
             results.add(own);
@@ -58,7 +69,16 @@ public final class HealthRules {
                         .toList(),
                 Set.copyOf(results.unknownKinds),
                 Set.copyOf(results.unknown),
-                !fleet.hasQuorum());
+                !fleet.hasQuorum(),
+                !fleet.skippedNames(MemberRegistry.KIND).isEmpty());
+    }
+
+    /** Without a differing node's settings, the reader does not know which jobs exist only there. */
+    private static boolean lacksSettingsOfOtherNodes(FleetSnapshot fleet) {
+        return !fleet.skippedNames(SettingsExchange.KIND).isEmpty()
+                && fleet.liveNodes().stream()
+                        .anyMatch(node -> !node.configuration()
+                                .equals(fleet.configuration().hash()));
     }
 
     /** While configurations differ, the reader cannot judge the jobs that only other nodes have. */

@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /** Reads JSON that another version may have written. A missing or mistyped field yields an empty value. */
 record JsonFields(JsonObject json) {
+    /** Later times could overflow in calculations. */
+    private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
+
     String text(String name) {
         return json.getValue(name) instanceof String text ? text : "";
     }
@@ -23,7 +26,10 @@ record JsonFields(JsonObject json) {
 
     Optional<Instant> instant(String name) {
         try {
-            return Optional.of(text(name)).filter(text -> !text.isEmpty()).map(Instant::parse);
+            return Optional.of(text(name))
+                    .filter(text -> !text.isEmpty())
+                    .map(Instant::parse)
+                    .filter(time -> !time.isBefore(Instant.EPOCH) && time.isBefore(LATEST));
         } catch (DateTimeParseException malformed) {
             return Optional.empty();
         }

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** The nodes' heartbeats in the shared records, merged with the registry of version 0.1. Confined to one context. */
 final class MemberRegistry {
-    private static final String KIND = "node";
+    static final String KIND = "node";
 
     private final SharedRecords records;
     private final LegacyRegistry legacy;
@@ -22,6 +22,7 @@ final class MemberRegistry {
     MemberRegistry(FleetSources sources) {
         records = sources.records();
         legacy = new LegacyRegistry(sources);
+        records.validate(KIND, MemberRegistry::isValid);
     }
 
     /** Writes a node's heartbeat. The legacy timestamp follows, so it is never newer than the record. */
@@ -59,9 +60,11 @@ final class MemberRegistry {
     /** Fails if no store responds. */
     Future<Membership> read(Configuration configuration, ClientList clientList, Instant now) {
         return legacy.timestamps()
-                .transform(timestamps -> records.list(KIND).compose(heartbeats -> {
+                .transform(timestamps -> records.contents(KIND).compose(contents -> {
+                    List<SharedRecord> heartbeats = contents.records();
                     Map<String, Instant> legacyOnly =
                             new HashMap<>(timestamps.succeeded() ? timestamps.result() : Map.of());
+                    contents.unreadable().forEach(legacyOnly::remove);
                     List<Membership.Sighting> all = new ArrayList<>();
                     for (SharedRecord heartbeat : heartbeats) {
                         Member node = member(heartbeat);
@@ -83,7 +86,8 @@ final class MemberRegistry {
                             .map(found -> {
                                 all.addAll(found);
                                 return Membership.of(all, now, timestamps.succeeded())
-                                        .withJustStopped(justStopped(heartbeats));
+                                        .withJustStopped(justStopped(heartbeats))
+                                        .withUnreadable(contents.unreadable(), now);
                             });
                 }));
     }
@@ -100,6 +104,11 @@ final class MemberRegistry {
                 .filter(heartbeat -> hasLeft(heartbeat) && heartbeat.age().compareTo(Membership.GONE_AFTER) < 0)
                 .map(SharedRecord::name)
                 .toList();
+    }
+
+    private static boolean isValid(JsonObject heartbeat) {
+        JsonFields fields = new JsonFields(heartbeat);
+        return fields.instant("at").isPresent() && (fields.flag("left") || NodeReport.isValid(fields));
     }
 
     private static boolean hasLeft(SharedRecord heartbeat) {

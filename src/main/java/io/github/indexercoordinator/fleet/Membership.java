@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The fleet's nodes, each list sorted by name. A node that stopped cleanly or was forgotten is in none.
  *
  * @param gone nodes whose heartbeats have stopped
- * @param uncertain nodes that have not had the time to send a heartbeat since a store outage
- * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
+ * @param uncertain nodes that have not had the time to send a heartbeat since a store outage, or whose heartbeat is
+ *     unreadable
+ * @param complete false if a heartbeat is unreadable or Redis, where version 0.1 nodes register, is down
  * @param settings the shared settings by configuration hash; only read when the hashes differ
  * @param justStopped the names of nodes that stopped cleanly a moment ago and may be restarting
  */
@@ -58,6 +60,14 @@ public record Membership(
 
     Membership withJustStopped(List<String> names) {
         return new Membership(live, gone, uncertain, complete, settings, names);
+    }
+
+    Membership withUnreadable(List<String> names, Instant now) {
+        Stream<Member> unreadable = names.stream().map(name -> new Member(name, "", "", "", "", now, Optional.empty()));
+        List<Member> all = Stream.concat(uncertain.stream(), unreadable)
+                .sorted(Comparator.comparing(Member::name))
+                .toList();
+        return new Membership(live, gone, all, complete && names.isEmpty(), settings, justStopped);
     }
 
     /** The reports of the live nodes. */

@@ -9,7 +9,9 @@ final class NoNodesRule extends NodeRule {
 
     @Override
     void check(Membership nodes, FleetSnapshot fleet, Findings findings) {
-        if (nodes.live().isEmpty() && fleet.observer().isEmpty()) {
+        if (nodes.live().isEmpty()
+                && nodes.uncertain().isEmpty()
+                && fleet.observer().isEmpty()) {
             findings.report(Problem.critical(
                     kind(),
                     "fleet",

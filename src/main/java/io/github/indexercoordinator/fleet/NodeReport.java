@@ -73,6 +73,18 @@ public record NodeReport(
         return kept;
     }
 
+    /** Whether {@link #fromJson} can read the times and all problems. */
+    static boolean isValid(JsonFields fields) {
+        return fields.instant("startedAt").isPresent()
+                && fields.instant("configuredAt").isPresent()
+                && (fields.json().getValue("recoveredAt") == null
+                        || fields.instant("recoveredAt").isPresent())
+                && fields.json().getValue("problems") instanceof JsonArray problems
+                && problems.stream()
+                        .allMatch(item -> item instanceof JsonObject json
+                                && Problem.fromJson(json).isPresent());
+    }
+
     static NodeReport fromJson(JsonFields fields) {
         Map<String, Instant> missed = new TreeMap<>();
         fields.list("missed", JsonObject.class).stream()

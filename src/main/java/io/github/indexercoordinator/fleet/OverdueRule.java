@@ -22,6 +22,9 @@ final class OverdueRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
+        if (job.due().isEmpty() && fleet.skippedNames(Expectations.KIND).contains(job.name())) {
+            findings.unknown(job.name());
+        }
         if (!isLate(job)) {
             return;
         }

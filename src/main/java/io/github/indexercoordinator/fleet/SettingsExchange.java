@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Publishes a node's {@link SettingDigests}, and fetches those of nodes that differ. Confined to one context. */
 final class SettingsExchange {
-    private static final String KIND = "settings";
+    static final String KIND = "settings";
     private static final int PART_LENGTH = 14_000;
     private static final int MAX_PARTS = 200;
 
@@ -21,6 +21,8 @@ final class SettingsExchange {
 
     SettingsExchange(SharedRecords records) {
         this.records = records;
+        records.validate(
+                KIND, part -> part.getValue("hash") instanceof String && part.getValue("text") instanceof String);
     }
 
     /** Stores the digests in as many records as they need. Naming them after the node bounds their number. */

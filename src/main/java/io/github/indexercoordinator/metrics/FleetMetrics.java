@@ -55,7 +55,7 @@ public final class FleetMetrics {
         long open = report.problems().stream()
                 .filter(problem -> problem.kind().equals(kind))
                 .count();
-        boolean unknown = report.unknownKinds().contains(kind) || report.quorumLost();
+        boolean unknown = report.isUnknownKind(kind) || report.quorumLost();
         return open == 0 && unknown ? Double.NaN : open;
     }
 }

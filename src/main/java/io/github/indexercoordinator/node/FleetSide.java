@@ -13,6 +13,7 @@ import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.LocalNode;
 import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.ReloadProblems;
+import io.github.indexercoordinator.fleet.SkippedRecordRule;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.metrics.FleetMetrics;
 import io.github.indexercoordinator.metrics.NodeMetrics;
@@ -24,6 +25,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,9 @@ public final class FleetSide {
         monitor.subscribe(new FleetMetrics(host.metrics(), monitor, metrics.successes())::update);
         monitor.subscribe(report -> logNewWarnings());
         ReloadProblems.register(localProblems, live);
+        localProblems.register(
+                SkippedRecordRule.KIND,
+                () -> Optional.of(SkippedRecordRule.problems(servers.records().skipped())));
     }
 
     /** The connections that the fleet's health is read from, for nodes and commands alike. */

@@ -39,6 +39,8 @@ final class IncidentStore {
         this.records = records;
         this.targetId = targetId;
         this.incidentKind = "notify-" + targetId;
+        records.validate(SENDER_KIND, sender -> sender.getValue("instance") instanceof String);
+        records.validate(incidentKind, incident -> Incident.fromJson(incident).isPresent());
     }
 
     /** The fleet's incidents while this node is the sender. */

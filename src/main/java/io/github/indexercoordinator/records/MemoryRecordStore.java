@@ -27,6 +27,11 @@ public final class MemoryRecordStore implements RecordStore {
     }
 
     @Override
+    public String locate(String kind, String name) {
+        return kind + " " + name + " in memory";
+    }
+
+    @Override
     public synchronized Future<Listing> read(String kind, Optional<String> name) {
         long now = clock.getAsLong();
         List<Entry> entries = unexpired(kind, now).values().stream()

@@ -34,7 +34,7 @@ public final class MysqlRecordStore implements RecordStore {
             FROM (SELECT 1) AS always LEFT JOIN {table} ON name BETWEEN ? AND ?""";
     private static final String UPDATE = """
             UPDATE {table} SET writes = ?, ledger = ?, expires_at = {now} + ?
-            WHERE name = ? AND (writes <= ? OR expires_at <= {now})""";
+            WHERE name = ? AND (writes <= ? OR expires_at <= {now} OR GREATEST(writes, expires_at) > {max})""";
     private static final String INSERT =
             "INSERT IGNORE INTO {table} (writes, ledger, expires_at, name) VALUES (?, ?, {now} + ?, ?)";
     private static final String DELETE = "DELETE FROM {table} WHERE name = ? AND expires_at <= {now}";
@@ -50,6 +50,11 @@ public final class MysqlRecordStore implements RecordStore {
         this.outage = outage;
         this.table = table;
         this.keys = keys;
+    }
+
+    @Override
+    public String locate(String kind, String name) {
+        return "row " + rowName(kind, name) + " of the MySQL table " + table;
     }
 
     @Override
@@ -70,13 +75,15 @@ public final class MysqlRecordStore implements RecordStore {
                 continue;
             }
             String name = row.getValue("name").toString();
-            long microsLeft = row.getLong("expires_at") - clock;
-            if (microsLeft > 0) {
+            long expiry = row.getLong("expires_at");
+            long version = row.getLong("writes");
+            if (expiry > clock) {
+                boolean valid = version >= 0 && Math.max(version, expiry) <= MAX_MICROS;
                 entries.add(new Entry(
                         name.substring(prefix.length()),
-                        row.getLong("writes"),
+                        valid ? version : INVALID_VERSION,
                         row.getValue("ledger").toString(),
-                        Duration.of(microsLeft, ChronoUnit.MICROS)));
+                        Duration.of(expiry - clock, ChronoUnit.MICROS)));
             } else {
                 expired = Optional.of(name);
             }
@@ -118,7 +125,9 @@ public final class MysqlRecordStore implements RecordStore {
     }
 
     private Future<RowSet<Row>> run(String template, Tuple values) {
-        String sql = template.replace("{table}", "`" + table + "`").replace("{now}", NOW);
+        String sql = template.replace("{table}", "`" + table + "`")
+                .replace("{now}", NOW)
+                .replace("{max}", Long.toString(MAX_MICROS));
         return link.run(List.of(new Statement(sql, values))).map(results -> results.get(0));
     }
 }

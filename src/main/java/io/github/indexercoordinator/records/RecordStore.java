@@ -7,6 +7,15 @@ import java.util.Optional;
 
 /** One server's copy of the shared records. A failed future means that the server did not respond. */
 public interface RecordStore {
+    /** The highest valid version and expiry, in the year 2255. Lua cannot represent much larger integers. */
+    long MAX_MICROS = 9_000_000_000_000_000L;
+
+    /** The version of an entry whose stored version or expiry is invalid. Any write replaces such an entry. */
+    long INVALID_VERSION = -1;
+
+    /** Describes for an operator where a record is stored. */
+    String locate(String kind, String name);
+
     /** Reads the unexpired entries of a kind: the named one, or all of them. */
     Future<Listing> read(String kind, Optional<String> name);
 

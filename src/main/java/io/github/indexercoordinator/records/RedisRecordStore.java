@@ -24,6 +24,11 @@ public final class RedisRecordStore implements RecordStore {
     }
 
     @Override
+    public String locate(String kind, String name) {
+        return "field " + name + " of the Redis hash " + keyPrefix + kind;
+    }
+
+    @Override
     public Future<Listing> read(String kind, Optional<String> name) {
         return run(kind, name.stream().toList()).map(reply -> {
             List<Entry> entries = new ArrayList<>();

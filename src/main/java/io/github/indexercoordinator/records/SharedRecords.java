@@ -3,22 +3,25 @@ package io.github.indexercoordinator.records;
 import io.github.indexercoordinator.records.RecordStore.Entry;
 import io.github.indexercoordinator.records.RecordStore.Listing;
 import io.vertx.core.Future;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Small, expiring JSON records that all nodes share, addressed by kind and name. A record is written to every store
  * that responds, and readers take the copy with the highest version.
+ *
+ * <p>An oversized or malformed copy is skipped. It is listed by {@link #skipped} until it is overwritten or removed.
  *
  * <p>These records are not locks: two nodes that reach different stores can both succeed in {@link #replace}. A future
  * fails if fewer than a quorum of stores respond; a failed write may still have been applied. Thread-safe.
@@ -27,14 +30,21 @@ public final class SharedRecords {
     /** The version to pass to {@link #replace} for a record that must not exist yet. */
     public static final long ABSENT = 0;
 
-    /** The largest encoded value, which fits the MySQL column together with its envelope. */
-    public static final int MAX_VALUE_BYTES = 15_000;
-
-    private static final int MAX_NAME_BYTES = 300;
     private static final Pattern KIND = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
     private final List<RecordStore> stores;
     private final int quorum;
+    private final Map<String, Predicate<JsonObject>> validators = new ConcurrentHashMap<>();
+    private final Map<Location, SkippedRecord> skipped = new ConcurrentHashMap<>();
+
+    private record Location(RecordStore store, String kind, String name) {}
+
+    /**
+     * All records of a kind, sorted by name.
+     *
+     * @param unreadable the names of the records whose newest copy was skipped
+     */
+    public record Contents(List<SharedRecord> records, List<String> unreadable) {}
 
     /** Combines stores that every node lists in the same order: competing writers meet in the first that responds. */
     public SharedRecords(List<RecordStore> stores, int quorum) {
@@ -42,23 +52,47 @@ public final class SharedRecords {
         this.quorum = quorum;
     }
 
-    /** Reads a record; empty if it was never written, has expired or was deleted. */
+    /** Makes reads skip the records of this kind whose value fails the test. */
+    public void validate(String kind, Predicate<JsonObject> isValid) {
+        validators.put(kind, isValid);
+    }
+
+    /** The copies that were unreadable when this process last read them. */
+    public List<SkippedRecord> skipped() {
+        return skipped.values().stream()
+                .sorted(Comparator.comparing(SkippedRecord::description))
+                .toList();
+    }
+
+    /** Reads the kinds with skipped copies again, to notice repairs. Never fails. */
+    public Future<?> recheckSkipped() {
+        return Future.join(skipped.keySet().stream()
+                        .map(Location::kind)
+                        .distinct()
+                        .map(this::list)
+                        .toList())
+                .otherwiseEmpty();
+    }
+
+    /** Reads a record; empty if it was never written, has expired, was deleted or is unreadable. */
     public Future<Optional<SharedRecord>> read(String kind, String name) {
         return snapshot(kind, Optional.of(name)).map(snapshot -> snapshot.record(name));
     }
 
-    /** Reads all records of a kind, sorted by name. */
+    /** Reads all readable records of a kind, sorted by name. */
     public Future<List<SharedRecord>> list(String kind) {
-        return snapshot(kind, Optional.empty())
-                .map(snapshot -> snapshot.newest().values().stream()
-                        .flatMap(entry -> decode(entry).stream())
-                        .toList());
+        return contents(kind).map(Contents::records);
+    }
+
+    /** Like {@link #list}, for callers that must not mistake an unreadable record for an absent one. */
+    public Future<Contents> contents(String kind) {
+        return snapshot(kind, Optional.empty()).map(Snapshot::contents);
     }
 
     /** Writes a record whatever its current version. Of simultaneous writes, one prevails. */
     public Future<Void> put(String kind, String name, JsonObject value, Duration ttl) {
         return snapshot(kind, Optional.of(name))
-                .compose(snapshot -> write(snapshot, name, encode(value, ttl), ttl))
+                .compose(snapshot -> write(snapshot, name, RecordText.encode(value, ttl), ttl))
                 .mapEmpty();
     }
 
@@ -71,7 +105,9 @@ public final class SharedRecords {
     public Future<Boolean> replace(String kind, String name, long version, JsonObject value, Duration ttl) {
         return snapshot(kind, Optional.of(name)).compose(snapshot -> {
             long current = snapshot.record(name).map(SharedRecord::version).orElse(ABSENT);
-            return current == version ? write(snapshot, name, encode(value, ttl), ttl) : Future.succeededFuture(false);
+            return current == version
+                    ? write(snapshot, name, RecordText.encode(value, ttl), ttl)
+                    : Future.succeededFuture(false);
         });
     }
 
@@ -83,16 +119,39 @@ public final class SharedRecords {
      */
     public Future<Boolean> delete(String kind, String name) {
         return snapshot(kind, Optional.of(name)).compose(snapshot -> {
-            Entry entry = snapshot.newest().get(name);
-            return entry == null || decode(entry).isEmpty()
+            Copy copy = snapshot.newest().get(name);
+            return copy == null || copy.record().isEmpty()
                     ? Future.succeededFuture(false)
-                    : write(snapshot, name, "{}", entry.timeLeft().plusSeconds(1));
+                    : write(
+                            snapshot,
+                            name,
+                            RecordText.TOMBSTONE,
+                            copy.entry().timeLeft().plusSeconds(1));
         });
     }
 
-    private record Snapshot(String kind, List<RecordStore> responding, long clock, Map<String, Entry> newest) {
+    /** @param record empty for a tombstone and for an unreadable entry */
+    private record Copy(Entry entry, Optional<SharedRecord> record, boolean readable) {
+        Copy newer(Copy other) {
+            int order = Long.compare(entry.version(), other.entry.version());
+            return order > 0 || (order == 0 && readable) ? this : other;
+        }
+    }
+
+    private record Snapshot(String kind, List<RecordStore> responding, long clock, Map<String, Copy> newest) {
         Optional<SharedRecord> record(String name) {
-            return Optional.ofNullable(newest.get(name)).flatMap(SharedRecords::decode);
+            return Optional.ofNullable(newest.get(name)).flatMap(Copy::record);
+        }
+
+        Contents contents() {
+            return new Contents(
+                    newest.values().stream()
+                            .flatMap(copy -> copy.record().stream())
+                            .toList(),
+                    newest.values().stream()
+                            .filter(copy -> !copy.readable())
+                            .map(copy -> copy.entry().name())
+                            .toList());
         }
     }
 
@@ -100,40 +159,65 @@ public final class SharedRecords {
         if (!KIND.matcher(kind).matches()) {
             return Future.failedFuture(new IllegalArgumentException("a record kind must match " + KIND));
         }
-        if (name.filter(text -> text.isEmpty() || bytes(text) > MAX_NAME_BYTES).isPresent()) {
-            return Future.failedFuture(
-                    new IllegalArgumentException("a record name must have 1 to " + MAX_NAME_BYTES + " bytes"));
+        if (name.filter(text -> !RecordText.isValidName(text)).isPresent()) {
+            return Future.failedFuture(new IllegalArgumentException(
+                    "a record name must have 1 to " + RecordText.MAX_NAME_BYTES + " bytes"));
         }
         List<Future<Listing>> reads =
                 stores.stream().map(store -> store.read(kind, name)).toList();
         return Future.join(reads).transform(done -> {
-            Snapshot snapshot = merge(kind, reads);
+            Snapshot snapshot = merge(kind, name, reads);
             return snapshot.responding().size() >= quorum
                     ? Future.succeededFuture(snapshot)
                     : Future.failedFuture(errors(reads));
         });
     }
 
-    private Snapshot merge(String kind, List<Future<Listing>> reads) {
+    private Snapshot merge(String kind, Optional<String> name, List<Future<Listing>> reads) {
         List<RecordStore> responding = new ArrayList<>();
-        Map<String, Entry> newest = new TreeMap<>();
+        Map<String, Copy> newest = new TreeMap<>();
         long clock = 0;
         for (int i = 0; i < reads.size(); i++) {
             if (reads.get(i).succeeded()) {
                 Listing listing = reads.get(i).result();
                 responding.add(stores.get(i));
                 clock = Math.max(clock, listing.clock());
-                for (Entry entry : listing.entries()) {
-                    newest.merge(entry.name(), entry, (one, other) -> one.version() >= other.version() ? one : other);
+                for (Copy copy : decode(stores.get(i), kind, name, listing)) {
+                    newest.merge(copy.entry().name(), copy, Copy::newer);
                 }
             }
         }
         return new Snapshot(kind, responding, clock, newest);
     }
 
+    /** Also updates the skipped copies, as far as this read covered them. */
+    private List<Copy> decode(RecordStore store, String kind, Optional<String> name, Listing listing) {
+        List<Copy> copies = new ArrayList<>();
+        Map<Location, SkippedRecord> found = new HashMap<>();
+        for (Entry entry : listing.entries()) {
+            try {
+                copies.add(new Copy(
+                        entry,
+                        RecordText.decode(entry, validators.getOrDefault(kind, value -> true)),
+                        /* readable= */ true));
+            } catch (RecordText.MalformedException e) {
+                copies.add(new Copy(entry, Optional.empty(), /* readable= */ false));
+                String where = store.locate(kind, entry.name().replaceAll("\\P{Print}", "?"));
+                found.put(
+                        new Location(store, kind, entry.name()),
+                        new SkippedRecord(kind, entry.name(), where + " " + e.getMessage()));
+            }
+        }
+        skipped.putAll(found);
+        skipped.keySet()
+                .removeIf(known -> !found.containsKey(known)
+                        && known.equals(new Location(store, kind, name.orElse(known.name()))));
+        return copies;
+    }
+
     private Future<Boolean> write(Snapshot snapshot, String name, String text, Duration ttl) {
-        Entry previous = snapshot.newest().get(name);
-        long seen = previous == null ? ABSENT : previous.version();
+        Copy previous = snapshot.newest().get(name);
+        long seen = previous == null ? ABSENT : previous.entry().version();
         // Versions follow the clock, so they keep growing when the store with the newest copy is down.
         Entry entry = new Entry(name, Math.max(snapshot.clock(), seen + 1), text, ttl);
         return write(snapshot.responding(), snapshot.kind(), entry, seen);
@@ -165,31 +249,5 @@ public final class SharedRecords {
                 .filter(Future::failed)
                 .map(result -> String.valueOf(result.cause().getMessage()))
                 .collect(Collectors.joining("; "));
-    }
-
-    private static String encode(JsonObject value, Duration ttl) {
-        if (bytes(value.encode()) > MAX_VALUE_BYTES) {
-            throw new IllegalArgumentException("a record must not exceed " + MAX_VALUE_BYTES + " bytes");
-        }
-        return new JsonObject().put("ttlMs", ttl.toMillis()).put("value", value).encode();
-    }
-
-    /** Empty for a tombstone and for a corrupt entry, which the next write replaces. */
-    private static Optional<SharedRecord> decode(Entry entry) {
-        try {
-            if (Json.decodeValue(entry.text()) instanceof JsonObject envelope
-                    && envelope.getValue("value") instanceof JsonObject value
-                    && envelope.getValue("ttlMs") instanceof Number ttl) {
-                long age = Math.max(0, ttl.longValue() - entry.timeLeft().toMillis());
-                return Optional.of(new SharedRecord(entry.name(), value, entry.version(), Duration.ofMillis(age)));
-            }
-            return Optional.empty();
-        } catch (DecodeException corrupt) {
-            return Optional.empty();
-        }
-    }
-
-    private static int bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 }

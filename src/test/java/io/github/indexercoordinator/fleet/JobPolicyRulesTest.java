@@ -57,7 +57,8 @@ final class JobPolicyRulesTest {
                         fleet.stores(),
                         fleet.jobs(),
                         fleet.nodes().map(change),
-                        fleet.observer()))
+                        fleet.observer(),
+                        fleet.skipped()))
                 .problems();
     }
 }

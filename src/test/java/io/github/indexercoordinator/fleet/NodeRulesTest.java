@@ -2,10 +2,10 @@ package io.github.indexercoordinator.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.doctor.Finding;
 import io.github.indexercoordinator.doctor.NodeChecks;
 import io.github.indexercoordinator.e2e.Fleet;
-import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -84,7 +84,7 @@ final class NodeRulesTest {
                 Problem.warning("stuck", "price", "x".repeat(500), "").toJson();
         JsonObject many = JsonObject.of("problems", new JsonArray(Collections.nCopies(100, problem)));
         JsonObject published = NodeReport.fromJson(new JsonFields(many)).toJson();
-        assertThat(published.toBuffer().length()).isLessThan(SharedRecords.MAX_VALUE_BYTES);
+        assertThat(published.toBuffer().length()).isLessThan(Limits.RECORD_BYTES);
         assertThat(NodeReport.fromJson(new JsonFields(published)).unknownKinds())
                 .containsExactly("stuck");
     }

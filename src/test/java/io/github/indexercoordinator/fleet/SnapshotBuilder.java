@@ -115,7 +115,8 @@ final class SnapshotBuilder {
                 List.of(new StoreStatus("redis", false, Optional.empty(), storeError)),
                 List.of(storeError.isEmpty() ? status : JobStatus.unread(job, ledger)),
                 Optional.of(members).filter(known -> storeError.isEmpty()),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     HealthReport report() {
