@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.doctor.CommandChecks;
 import io.github.indexercoordinator.doctor.Finding;
@@ -9,15 +10,18 @@ import io.github.indexercoordinator.doctor.PermissionChecks;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTools;
 import io.github.indexercoordinator.log.LogSetup;
+import io.github.indexercoordinator.magento.MagentoCrontab;
 import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Option;
@@ -47,6 +51,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         findings.addAll(stores);
         findings.add(guard());
         findings.addAll(commands(configuration));
+        findings.addAll(crontab(configuration));
         print(json ? List.of(json(findings).encode()) : text(findings));
         return exitCode(findings).value();
     }
@@ -89,6 +94,27 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             return session.whatever(servers -> new DoctorReading(configuration, servers).read());
+        }
+    }
+
+    private static List<Finding> crontab(Configuration configuration) {
+        if (configuration.magento().isEmpty()
+                || configuration.indexers().values().stream().noneMatch(IndexerSettings::updatesViews)) {
+            return List.of();
+        }
+        try {
+            List<String> lines =
+                    new MagentoCrontab(configuration.magento().get().root()).lines();
+            return Stream.concat(
+                            Stream.of("with this Magento version, run the other cron groups as follows:"),
+                            lines.stream())
+                    .map(line -> Finding.ok("crontab", line))
+                    .toList();
+        } catch (IOException e) {
+            return List.of(Finding.warning(
+                    "crontab",
+                    "cannot list Magento's cron groups: " + e.getMessage(),
+                    "use one cron:run --group=NAME line for each group except index (docs/magento.md)"));
         }
     }
 

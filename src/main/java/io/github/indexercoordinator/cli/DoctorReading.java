@@ -173,7 +173,7 @@ final class DoctorReading {
                 findings.add(Finding.warning(
                         "magento",
                         "Magento's cron still runs the index group on some server, without the coordinator's locks",
-                        "use cron:run --exclude-group=index in every crontab (docs/magento.md)"));
+                        "on every server, replace Magento's cron:run line with the crontab lines below"));
             }
             return null;
         });

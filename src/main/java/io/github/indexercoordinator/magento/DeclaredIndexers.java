@@ -26,7 +26,7 @@ final class DeclaredIndexers {
     static IndexerGraph of(Path root, PhpFiles files, List<String> warnings) throws IOException {
         DeclaredIndexers declared = new DeclaredIndexers(warnings);
         Map<String, String> modules = modules(root, files);
-        for (Path folder : new ModuleFolders(root).withIndexers()) {
+        for (Path folder : new ModuleFolders(root).with("etc/indexer.xml")) {
             declared.read(folder, modules);
         }
         return declared.graph;

@@ -12,21 +12,21 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where modules may lie that declare indexers: {@code app/code}, the usual depth of {@code vendor}, and what Composer registers. */
+/** Where modules may lie: {@code app/code}, the usual depth of {@code vendor}, and what Composer registers. */
 record ModuleFolders(Path root) {
     private static final Pattern REGISTERED =
             Pattern.compile("(\\$vendorDir|\\$baseDir) \\. '([^']*/)registration\\.php'");
     private static final List<String> BELOW = List.of("", "src");
 
-    /** Those with an {@code etc/indexer.xml}, in a steady order. */
-    List<Path> withIndexers() throws IOException {
+    /** Those that contain this file, such as {@code etc/indexer.xml}, in a steady order. */
+    List<Path> with(String file) throws IOException {
         Set<Path> folders = new LinkedHashSet<>(registered());
         folders.addAll(twoBelow(root.resolve("app/code")));
         folders.addAll(twoBelow(root.resolve("vendor")));
         return folders.stream()
                 .flatMap(folder -> BELOW.stream().map(folder::resolve))
                 .map(Path::normalize)
-                .filter(folder -> Files.isRegularFile(folder.resolve("etc/indexer.xml")))
+                .filter(folder -> Files.isRegularFile(folder.resolve(file)))
                 .distinct()
                 .sorted()
                 .toList();

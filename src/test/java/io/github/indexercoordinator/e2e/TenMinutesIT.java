@@ -84,6 +84,7 @@ final class TenMinutesIT {
         try (CoordinatorProcess doctor = CoordinatorProcess.start(site.folder(), "-c", file, "doctor")) {
             assertEquals(0, doctor.exitCode(), doctor::out);
             assertTrue(doctor.out().contains(warning), doctor::out);
+            assertTrue(doctor.out().contains("&& bin/magento cron:run --group=default"), doctor::out);
         }
     }
 
