@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.doctor.PermissionChecks;
+import io.github.indexercoordinator.doctor.ZoneChecks;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -30,12 +31,14 @@ final class ConfigCommand extends Subcommand {
             })
     void check() throws ConfigurationException {
         Configuration configuration = load(Purpose.NODE);
-        PermissionChecks.writable(configuration.file())
-                .forEach(finding -> note("warning: " + finding.what() + "; " + finding.advice()));
+        PermissionChecks.writable(configuration.file()).forEach(finding -> note("warning: " + finding.line()));
         int jobs = configuration.indexers().size();
         say(configuration.file() + " is valid: " + jobs + (jobs == 1 ? " job" : " jobs") + ", hash "
                 + configuration.hash());
         Instant now = Instant.now();
+        ZoneChecks.ofHost(root.host().environment())
+                .of(configuration, now)
+                .forEach(finding -> note("warning: " + finding.line()));
         configuration
                 .indexers()
                 .forEach((id, job) -> job.schedule().ifPresent(schedule -> printUpcoming(id, schedule, now)));

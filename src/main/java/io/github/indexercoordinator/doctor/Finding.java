@@ -27,6 +27,11 @@ public record Finding(Grade grade, String subject, String what, String advice) {
         }
     }
 
+    /** The finding and its advice, for a log or standard error. */
+    public String line() {
+        return advice.isEmpty() ? what : what + "; " + advice;
+    }
+
     /** All is well. */
     public static Finding ok(String subject, String what) {
         return new Finding(Grade.OK, subject, what, "");

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.contention.Contention;
 import io.github.indexercoordinator.contention.ContentionReading;
+import io.github.indexercoordinator.doctor.ZoneChecks;
 import io.github.indexercoordinator.door.DoorVerticle;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
@@ -284,8 +285,19 @@ final class Node implements Readiness, StoreHealth.Listener {
         magento.start();
         live.onChange(next -> {
             metrics.setJobs(heartbeats());
+            checkZones();
             readSuccesses();
         });
+    }
+
+    /** Logs outdated time zone data in the background, so that neither a start nor a reload waits for it. */
+    void checkZones() {
+        vertx.executeBlocking(
+                        () -> ZoneChecks.ofHost(System.getenv())
+                                .of(live.current(), host.wallClock().instant()),
+                        false)
+                .onSuccess(findings -> findings.forEach(finding -> LOG.warn(finding.line())))
+                .onFailure(cause -> LOG.warn("could not check the time zone data", cause));
     }
 
     private Map<String, Duration> heartbeats() {

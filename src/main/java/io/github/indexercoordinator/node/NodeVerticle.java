@@ -93,6 +93,7 @@ public final class NodeVerticle extends VerticleBase {
                 .onSuccess(deployed -> {
                     httpPort = http.port();
                     made.readSuccesses();
+                    made.checkZones();
                 })
                 .recover(failure -> stop().transform(stopped -> Future.failedFuture(failure)));
     }
