@@ -62,7 +62,9 @@ final class DoctorIT extends TwoStores {
             other.ask("CLIENT", "SETNAME", node.formatted("web3", "/0815cafe"));
             Spoken doctor = site.type("doctor");
             assertEquals(78, doctor.exitCode(), doctor.out());
-            assertTrue(doctor.out().matches("(?s).*web2 \\(.*\\) is running.*"), doctor.out());
+            assertTrue(
+                    doctor.out().matches("(?s).*warning +nodes +web2 \\([^)]*\\) is more than one minor.*"),
+                    doctor.out());
             for (Spoken spoken : List.of(doctor, site.type("status"))) {
                 assertTrue(
                         spoken.out()
