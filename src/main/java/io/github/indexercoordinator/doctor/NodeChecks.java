@@ -34,7 +34,9 @@ public final class NodeChecks {
     /** A clean stop is no problem of the fleet. The health rules report a fleet without any node. */
     private static boolean lacksLocalNode(FleetSnapshot fleet) {
         List<String> running = fleet.liveNodes().stream().map(Member::name).toList();
-        return !running.isEmpty() && !running.contains(fleet.configuration().node());
+        return !running.isEmpty()
+                && !running.contains(fleet.configuration().node())
+                && !fleet.hasSkippedHeartbeat(fleet.configuration().node());
     }
 
     private static Finding version(Member node, String version) {

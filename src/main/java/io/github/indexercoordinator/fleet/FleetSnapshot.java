@@ -63,10 +63,15 @@ public record FleetSnapshot(
         if (!jobs.stream().allMatch(JobStatus::isCurrent)) {
             missing.add("jobs");
         }
-        if (nodes.filter(Membership::complete).isEmpty()) {
+        if (!knowsAllNodes()) {
             missing.add("nodes");
         }
         return missing;
+    }
+
+    boolean knowsAllNodes() {
+        return nodes.filter(Membership::complete).isPresent()
+                && skippedNames(MemberRegistry.KIND).isEmpty();
     }
 
     /** The live nodes; none if the membership is unknown. */

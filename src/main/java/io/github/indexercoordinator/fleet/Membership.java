@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param gone nodes whose heartbeats have stopped
  * @param uncertain nodes that have not had the time to send a heartbeat since a store outage, or whose heartbeat is
  *     unreadable
- * @param complete false if a heartbeat is unreadable or Redis, where version 0.1 nodes register, is down
+ * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
  * @param settings the shared settings by configuration hash; only read when the hashes differ
  * @param justStopped the names of nodes that stopped cleanly a moment ago and may be restarting
  */
@@ -67,7 +67,7 @@ public record Membership(
         List<Member> all = Stream.concat(uncertain.stream(), unreadable)
                 .sorted(Comparator.comparing(Member::name))
                 .toList();
-        return new Membership(live, gone, all, complete && names.isEmpty(), settings, justStopped);
+        return new Membership(live, gone, all, complete, settings, justStopped);
     }
 
     /** The reports of the live nodes. */

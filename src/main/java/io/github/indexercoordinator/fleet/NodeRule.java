@@ -4,7 +4,7 @@ package io.github.indexercoordinator.fleet;
 abstract class NodeRule implements HealthRule {
     @Override
     public final void check(FleetSnapshot fleet, Findings findings) {
-        if (fleet.nodes().filter(Membership::complete).isEmpty()) {
+        if (!fleet.knowsAllNodes()) {
             findings.unknownForAll();
         }
         fleet.nodes().ifPresent(nodes -> {

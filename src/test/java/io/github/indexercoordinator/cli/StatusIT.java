@@ -48,6 +48,18 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
+    void anUnreadableHeartbeatIsShownUntilItsNodeIsForgotten() throws Exception {
+        connect("web3", site.configurationHash());
+        site.probe.tell("hset", "indexer:history:records:node", "web9", "garbage");
+
+        assertThat(done("status"))
+                .contains("web9 has an unreadable heartbeat", "[unreadable-state]")
+                .doesNotContain("Redis is down");
+        assertThat(done("forget web9")).contains("Removed web9");
+        assertThat(done("status")).doesNotContain("web9");
+    }
+
+    @Test
     void anotherProgramsLockIsShownWithItsToken() throws Exception {
         lock("price", "shell\u001b[31m:42");
         assertEquals("running", status("price").getString("state"));
