@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +116,18 @@ final class JarNode implements AutoCloseable {
         pollSlowly(
                 "trigger " + id + " has had its run",
                 () -> get("/api/indexers/" + job + "?triggerId=" + id).getBoolean("done", false));
+    }
+
+    /** Each open problem as its kind and subject, such as {@code failing feed}. */
+    List<String> problems() throws IOException, InterruptedException {
+        return get("/api/status").getJsonArray("problems", JsonArray.of()).stream()
+                .map(JsonObject.class::cast)
+                .map(problem -> problem.getString("kind") + " " + problem.getString("subject"))
+                .toList();
+    }
+
+    void kill() {
+        Objects.requireNonNull(process).destroyForcibly().onExit().join();
     }
 
     String log() throws IOException {

@@ -26,6 +26,7 @@ final class PublicInterfaceIT {
             node.start(Release.CURRENT_JAR);
             Scenario scenario = new Scenario(node, folder);
             scenario.play();
+            scenario.observeProblems();
             scenario.observeInterfaces();
             scenario.observeSocket(socket);
             observed = scenario.observations();

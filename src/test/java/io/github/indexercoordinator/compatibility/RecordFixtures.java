@@ -6,20 +6,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /**
  * Records the fixtures in {@code src/test/releases} from real nodes of each release. After changing {@link Scenario},
- * run {@code scripts/run-tool io.github.indexercoordinator.compatibility.RecordFixtures}.
+ * run {@code scripts/run-tool io.github.indexercoordinator.compatibility.RecordFixtures}. Arguments such as {@code
+ * V0_2} select releases.
  */
 public final class RecordFixtures {
     private RecordFixtures() {}
 
     public static void main(String[] arguments) throws Exception {
-        for (Release release : Release.values()) {
+        List<Release> selected = Stream.of(arguments).map(Release::valueOf).toList();
+        for (Release release : selected.isEmpty() ? List.of(Release.values()) : selected) {
             Files.createDirectories(release.fixture(""));
             recordDocumentation(release);
             recordNode(release, Setup.BOTH);
             recordNode(release, Setup.MYSQL);
+            if (release.hasPolicies()) {
+                recordPolicies(release, Setup.BOTH);
+                recordPolicies(release, Setup.MYSQL);
+                MagentoFlags.record(release);
+            }
         }
         // The shared MariaDB stops in a shutdown hook.
         System.exit(0);
@@ -31,8 +39,9 @@ public final class RecordFixtures {
                 .filter(line -> !line.matches(" *(#.*)?"))
                 .toList();
         Files.write(release.fixture("coordinator.yaml"), everyKey);
-        List<String> acl = Files.readAllLines(release.tree().resolve("docs/operations.md")).stream()
-                .filter(line -> line.startsWith("ACL SETUSER"))
+        String page = release.compareTo(Release.V0_2) < 0 ? "docs/operations.md" : "docs/redis.md";
+        List<String> acl = Files.readAllLines(release.tree().resolve(page)).stream()
+                .filter(line -> line.startsWith("ACL SETUSER coordinator"))
                 .toList();
         Files.write(release.fixture("acl.txt"), acl);
     }
@@ -47,6 +56,9 @@ public final class RecordFixtures {
                 Scenario scenario = new Scenario(node, site.folder());
                 scenario.play();
                 if (setup == Setup.BOTH) {
+                    if (release.hasPolicies()) {
+                        scenario.observeProblems();
+                    }
                     scenario.observeInterfaces();
                     if (!door.isEmpty()) {
                         scenario.observeSocket(socket);
@@ -54,7 +66,17 @@ public final class RecordFixtures {
                     Files.write(release.fixture("interface.txt"), withoutImplied(scenario.observations()));
                 }
             }
-            StoredData.record(release, stores, setup);
+            StoredData.record(release, "", stores, setup);
+        }
+    }
+
+    private static void recordPolicies(Release release, Setup setup) throws Exception {
+        try (Site site = new Site("fixtures");
+                TestStores stores = new TestStores();
+                JarNode node = new JarNode("web1", site.folder(), stores.yaml(setup) + PolicyScenario.SETTINGS)) {
+            node.start(release.jar());
+            PolicyScenario.play(node, stores);
+            StoredData.record(release, PolicyScenario.FIXTURES, stores, setup);
         }
     }
 

@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** An earlier release. Both call themselves 0.1.0, so they are named after the format of their stored data. */
+/** An earlier release. The first two call themselves 0.1.0, so they are named after the format of their stored data. */
 enum Release {
     FORMAT_1("54bbb14"),
-    FORMAT_2("51e1fd7");
+    FORMAT_2("51e1fd7"),
+    V0_2("0f7ecdf");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 
@@ -27,6 +28,11 @@ enum Release {
 
     Release(String commit) {
         this.commit = commit;
+    }
+
+    /** Whether it has job policies, shared records, problems and Magento flags. */
+    boolean hasPolicies() {
+        return compareTo(V0_2) >= 0;
     }
 
     Path fixture(String name) {

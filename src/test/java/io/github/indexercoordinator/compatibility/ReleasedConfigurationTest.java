@@ -8,8 +8,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A configuration with every key of a release still loads, and raises no mismatch alarm in a mixed fleet. */
 final class ReleasedConfigurationTest {
     @ParameterizedTest
-    @CsvSource({"FORMAT_1, 97a0a55b", "FORMAT_2, 2625b8fa"})
-    void theHashIsTheOneThat51e1fd7Computes(Release release, String hash) throws Exception {
+    @CsvSource({"FORMAT_1, 97a0a55b", "FORMAT_2, 2625b8fa", "V0_2, b273eae6"})
+    void theHashIsTheOneThatEarlierReleasesCompute(Release release, String hash) throws Exception {
         assertThat(TestStores.configuration(release.read("coordinator.yaml")).hash())
                 .isEqualTo(hash);
     }

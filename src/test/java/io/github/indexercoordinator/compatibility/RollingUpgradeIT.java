@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Upgrades real nodes of earlier releases, which are built from git history. */
@@ -55,16 +56,16 @@ final class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
-    void aBusyFleetIsUpgradedAndRolledBackNodeByNode(Setup setup) throws Exception {
-        Path previous = Release.FORMAT_2.jar();
+    @CsvSource({"V0_2, REDIS", "V0_2, MYSQL", "V0_2, BOTH", "FORMAT_2, BOTH"})
+    void aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release release, Setup setup) throws Exception {
+        Path previous = release.jar();
         for (String name : List.of("web1", "web2", "web3")) {
             Path socket = Files.createDirectory(folder.resolve(name)).resolve("door");
             addNode(name, stores.yaml(setup) + Scenario.door(socket) + JOBS).start(previous);
         }
         nodes.get(0).http("PUT", "/api/pauses/paused", "");
-        Process holder = oldShellClient("web1");
-        Process rival = oldShellClient("web2");
+        Process holder = oldShellClient(release, "web1");
+        Process rival = oldShellClient(release, "web2");
         assertThat(succeeds(holder, "lock 10 report")).isTrue();
         FutureTask<Void> triggers = new FutureTask<>(this::triggerSteadily);
         new Thread(triggers, "triggers").start();
@@ -164,8 +165,8 @@ final class RollingUpgradeIT {
         return node;
     }
 
-    private Process oldShellClient(String node) throws Exception {
-        String library = Release.FORMAT_2.tree().resolve("docs/door/door.sh").toString();
+    private Process oldShellClient(Release release, String node) throws Exception {
+        String library = release.tree().resolve("docs/door/door.sh").toString();
         ProcessBuilder builder = new ProcessBuilder(
                 "bash", "-c", ". \"$0\"; while read -r line; do door $line >&2; echo $?; done", library);
         builder.environment()

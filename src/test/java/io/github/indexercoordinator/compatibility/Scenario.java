@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.compatibility;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vertx.core.json.Json;
@@ -71,6 +72,11 @@ final class Scenario {
         node.trigger("succeeded", "first");
         request("PUT", "/api/pauses/paused", "{\"for\": \"1d\", \"reason\": \"deploy\"}");
         node.trigger("paused", "first");
+    }
+
+    void observeProblems() throws Exception {
+        pollSlowly("the failure is a problem", () -> node.problems().contains("failing failed"));
+        request("GET", "/api/status", "");
     }
 
     void observeInterfaces() throws Exception {

@@ -6,6 +6,8 @@ import io.github.indexercoordinator.testing.RedisProbe;
 import io.vertx.core.json.JsonArray;
 import io.vertx.redis.client.Response;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,32 +17,45 @@ import java.util.regex.Pattern;
 /** Dumps and restores the contents of the stores. Timestamps are recorded relative to the moment of the dump. */
 final class StoredData {
     private static final Pattern TIMESTAMP = Pattern.compile("\\b1\\d{12}(\\d{3})?\\b");
-    private static final Pattern RELATIVE = Pattern.compile("<now([+-]\\d+)(ms|us)>");
+    private static final Pattern RELATIVE = Pattern.compile("<now([+-]\\d+)(ms|us|iso)>");
+    private static final Pattern ISO_TIME = Pattern.compile("2\\d{3}-\\d\\d-\\d\\dT[\\d:.]{8,}Z");
+
+    /** Rows name their database, and a node treats rows from a different one as a restored backup. */
+    private static final String DATABASE = "<database>";
 
     private StoredData() {}
 
-    static void record(Release release, TestStores stores, Setup setup) throws Exception {
+    static void record(Release release, String prefix, TestStores stores, Setup setup) throws Exception {
         long now = System.currentTimeMillis();
         String schema =
                 Files.readString(release.tree().resolve("conf/schema.sql")).replaceAll("(?m)^--.*\n| COMMENT '.*'", "");
         if (setup.hasRedis()) {
-            Files.writeString(release.fixture("redis.jsonl"), relative(dump(stores.redis()), now));
+            Files.writeString(release.fixture(prefix + "redis.jsonl"), relative(dump(stores.redis()), now));
         }
-        Files.writeString(release.fixture(sqlFixture(setup)), schema + relative(dump(stores.mysql()), now));
+        Files.writeString(release.fixture(prefix + sqlFixture(setup)), schema + relative(dump(stores.mysql()), now));
     }
 
     static void restore(Release release, TestStores stores, Setup setup) throws Exception {
-        long now = System.currentTimeMillis();
+        restore(release, "", Duration.ZERO, stores, setup);
+    }
+
+    /** Restores the fixtures whose names start with {@code prefix}, as if they were recorded {@code age} ago. */
+    static void restore(Release release, String prefix, Duration age, TestStores stores, Setup setup) throws Exception {
+        long now = System.currentTimeMillis() - age.toMillis();
         if (setup.hasRedis()) {
             for (String line :
-                    absolute(release.read("redis.jsonl"), now).lines().toList()) {
+                    absolute(release.read(prefix + "redis.jsonl"), now).lines().toList()) {
                 JsonArray command = new JsonArray(line);
+                if (command.getString(0).equals("PEXPIRE")) {
+                    command.set(2, Long.parseLong(command.getString(2)) - age.toMillis());
+                }
                 stores.redis()
                         .tell(command.getString(0), command.stream().skip(1).toArray());
             }
         }
         if (setup.hasMysql()) {
-            stores.mysql().tell(absolute(release.read(sqlFixture(setup)), now).strip());
+            String sql = absolute(release.read(prefix + sqlFixture(setup)), now).strip();
+            stores.mysql().tell(sql.replace(DATABASE, stores.mysql().tell("SELECT DATABASE()")));
         }
     }
 
@@ -88,20 +103,28 @@ final class StoredData {
                 sql.append("INSERT INTO %s VALUES\n%s;\n".formatted(table, rows));
             }
         }
-        return sql.toString();
+        return sql.toString().replace(mysql.tell("SELECT DATABASE()"), DATABASE);
     }
 
     private static String relative(String text, long now) {
+        String withoutDates = ISO_TIME.matcher(text)
+                .replaceAll(time ->
+                        "<now%+diso>".formatted(Instant.parse(time.group()).toEpochMilli() - now));
         return TIMESTAMP
-                .matcher(text)
+                .matcher(withoutDates)
                 .replaceAll(time -> time.group(1) == null
                         ? "<now%+dms>".formatted(Long.parseLong(time.group()) - now)
                         : "<now%+dus>".formatted(Long.parseLong(time.group()) - now * 1000));
     }
 
     private static String absolute(String text, long now) {
-        return RELATIVE.matcher(text)
-                .replaceAll(offset -> Long.toString(
-                        (offset.group(2).equals("ms") ? now : now * 1000) + Long.parseLong(offset.group(1))));
+        return RELATIVE.matcher(text).replaceAll(time -> {
+            long offset = Long.parseLong(time.group(1));
+            return switch (time.group(2)) {
+                case "ms" -> Long.toString(now + offset);
+                case "us" -> Long.toString(now * 1000 + offset);
+                default -> Instant.ofEpochMilli(now + offset).toString();
+            };
+        });
     }
 }

@@ -35,7 +35,16 @@ final class StoredDataIT {
     private final TestStores stores = new TestStores();
 
     @ParameterizedTest
-    @CsvSource({"FORMAT_1,REDIS", "FORMAT_1,MYSQL", "FORMAT_1,BOTH", "FORMAT_2,REDIS", "FORMAT_2,MYSQL", "FORMAT_2,BOTH"
+    @CsvSource({
+        "FORMAT_1,REDIS",
+        "FORMAT_1,MYSQL",
+        "FORMAT_1,BOTH",
+        "FORMAT_2,REDIS",
+        "FORMAT_2,MYSQL",
+        "FORMAT_2,BOTH",
+        "V0_2,REDIS",
+        "V0_2,MYSQL",
+        "V0_2,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

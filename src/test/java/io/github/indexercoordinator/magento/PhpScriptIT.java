@@ -1,12 +1,21 @@
 package io.github.indexercoordinator.magento;
 
+import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.PhpShop;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.mysqlclient.MySQLConnection;
+import io.vertx.sqlclient.Row;
+import io.vertx.sqlclient.RowSet;
+import io.vertx.sqlclient.SqlConnection;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +31,7 @@ final class PhpScriptIT {
     private static final String STOCK = "cataloginventory_stock";
     private static final String RULE = "catalogrule_rule";
     private static final int KILLED = 137;
+    private static final Path RELEASED_FLAGS = Path.of("src/test/releases/0f7ecdf/magento-flags.sql");
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private PhpShop shop;
@@ -162,6 +172,44 @@ final class PhpScriptIT {
         assertThat(shop.database().state(PRICE)).isEqualTo("valid");
         run(0, PhpScript.REINDEX_INVALID, PRICE);
         assertThat(shop.trace()).contains("purge all_" + PRICE);
+    }
+
+    @Test
+    void workThatThePreviousReleaseLeftInTheFlagTableIsCompleted() throws Exception {
+        shop.database().tell(Files.readString(RELEASED_FLAGS));
+        shop.change("grid_view", 2);
+        shop.database().tell("UPDATE m2_mview_state SET version_id = 1 WHERE view_id = 'grid_view'");
+        shop.set("schedule-first", "* * * * *");
+        shop.set("time", "3660");
+
+        assertThat(run(0, PhpScript.EXTENSION_JOBS))
+                .as("this minute's job has already run")
+                .isEmpty();
+        run(0, PhpScript.UPDATE_VIEWS);
+        run(0, PhpScript.REINDEX_INVALID, PRICE);
+
+        assertThat(shop.trace()).contains("purge cat_p_1", "purge grid_2", "purge all_" + PRICE);
+    }
+
+    @Test
+    void theReportOfThePreviousReleaseIsRead() throws Exception {
+        shop.database().tell(Files.readString(RELEASED_FLAGS));
+        Vertx vertx = Vertx.vertx();
+        try {
+            SqlConnection session =
+                    answer(MySQLConnection.connect(vertx, shop.database().uri()));
+            Function<String, Future<RowSet<Row>>> query =
+                    sql -> session.query(sql).execute();
+
+            ShopReport report = answer(ShopReport.read(new ShopDatabase(query, query, "m2_")))
+                    .orElseThrow();
+
+            assertThat(report.indexers()).contains(PRICE, STOCK, RULE);
+            assertThat(report.fingerprint()).isNotEmpty();
+            assertThat(report.nextJob()).isPresent();
+        } finally {
+            answer(vertx.close());
+        }
     }
 
     @Test

@@ -1,0 +1,61 @@
+package io.github.indexercoordinator.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.testing.PhpShop;
+import io.github.indexercoordinator.testing.Site;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.List;
+
+/** Records the rows that a release's PHP scripts leave in Magento's {@code flag} table when they are killed. */
+record MagentoFlags(ClassLoader release, PhpShop shop) {
+    private static final String PRICE = "catalog_product_price";
+    private static final int KILLED = 137;
+
+    static void record(Release release) throws Exception {
+        URL[] jar = {release.jar().toUri().toURL()};
+        try (Site site = new Site("fixtures");
+                URLClassLoader classes = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
+            PhpShop shop = PhpShop.open("flags", site.folder());
+            new MagentoFlags(classes, shop).play();
+            Files.write(release.fixture("magento-flags.sql"), shop.database().ask("""
+                    SELECT CONCAT('INSERT INTO m2_flag VALUES (', QUOTE(flag_code), ', ', QUOTE(flag_data), ');')
+                    FROM m2_flag ORDER BY flag_code"""));
+        }
+    }
+
+    private void play() throws Exception {
+        shop.set("schedule-first", "* * * * *");
+        shop.set("time", "3660");
+        run(0, "EXTENSION_JOBS");
+        run(0, "UPDATE_VIEWS");
+
+        shop.setStatus(PRICE, "invalid");
+        shop.set("fault-purge", "kill");
+        run(KILLED, "REINDEX_INVALID", PRICE);
+
+        shop.change(PRICE, 1);
+        shop.change("grid_view", 2);
+        shop.set("fault-after-grid_view", "kill");
+        run(KILLED, "UPDATE_VIEWS");
+    }
+
+    private void run(int exitCode, String script, String... arguments) throws Exception {
+        Class<?> scripts = release.loadClass("io.github.indexercoordinator.magento.PhpScript");
+        Field constant = scripts.getField(script);
+        Method command = scripts.getDeclaredMethod("command", List.class, Collection.class);
+        constant.setAccessible(true);
+        command.setAccessible(true);
+        List<?> words = (List<?>) command.invoke(constant.get(null), List.of("php"), List.of(arguments));
+        Process php = new ProcessBuilder(words.stream().map(Object::toString).toList())
+                .directory(shop.root().toFile())
+                .inheritIO()
+                .start();
+        assertThat(php.waitFor()).as(script).isEqualTo(exitCode);
+    }
+}

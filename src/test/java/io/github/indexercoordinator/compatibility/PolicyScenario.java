@@ -1,0 +1,39 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+
+import java.util.List;
+
+/** Leaves unfinished work of each job policy, and each kind of shared record, in the stores of a killed node. */
+final class PolicyScenario {
+    static final String FIXTURES = "policies-";
+
+    /** A job that succeeds creates the file {@code ran-JOB}. Some fail or hang until the file {@code fixed} exists. */
+    static final String SETTINGS = """
+            notify: { targets: [{ command: [tee, -a, notifications] }] }
+            defaults: { directory: ., command: [touch, 'ran-{indexer}'] }
+            indexers:
+              retried: { retries: [1h], command: [cp, fixed, ran-retried] }
+              reported: { command: [cp, fixed, ran-reported] }
+              once: { onInterrupt: fail, command: [sh, -c, 'cp fixed ran-once || sleep 600'] }
+              upstream: {}
+              downstream: { after: [upstream], nodes: [web2] }
+              hourly: { schedule: '@hourly', catchUp: 1d }
+              expected: { expectEvery: 30m }
+            """;
+
+    private PolicyScenario() {}
+
+    static void play(JarNode node, TestStores stores) throws Exception {
+        pollSlowly("all stores are up", () -> !node.get("/api/locks").encode().contains("\"answers\":false"));
+        for (String job : List.of("retried", "reported", "once", "upstream")) {
+            node.trigger(job, "first");
+        }
+        for (String pattern : List.of("retry", "once", "dependents", "catchUp", "cadence", "reported%OPEN")) {
+            String query = "SELECT COUNT(*) FROM indexer_lock WHERE CONVERT(ledger USING utf8mb4) LIKE '%\"" + pattern
+                    + "\"%'";
+            pollSlowly(pattern + " is stored", () -> !stores.mysql().tell(query).equals("0"));
+        }
+        node.kill();
+    }
+}

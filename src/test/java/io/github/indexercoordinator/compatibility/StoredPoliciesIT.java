@@ -1,0 +1,53 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A new node continues the work of a 0.2 node that was killed two hours ago. */
+final class StoredPoliciesIT {
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
+    void pendingWorkAndOpenProblemsSurviveTheUpgrade(Setup setup, @TempDir Path folder) throws Exception {
+        Files.createFile(folder.resolve("fixed"));
+        Path notifications = Files.createFile(folder.resolve("notifications"));
+        try (TestStores stores = new TestStores();
+                JarNode node = new JarNode("web2", folder, stores.yaml(setup) + PolicyScenario.SETTINGS)) {
+            StoredData.restore(Release.V0_2, PolicyScenario.FIXTURES, Duration.ofHours(2), stores, setup);
+            node.start(Release.CURRENT_JAR);
+
+            for (String job : List.of("retried", "downstream", "hourly")) {
+                pollSlowly(job + " has run", () -> Files.exists(folder.resolve("ran-" + job)));
+            }
+            for (String problem :
+                    List.of("failing reported", "interrupted once", "overdue expected", "node-gone web1")) {
+                pollSlowly(problem, () -> node.problems().contains(problem));
+            }
+            node.trigger("reported", "second");
+            pollSlowly(
+                    "a message about the job is sent",
+                    () -> !statuses(notifications).isEmpty());
+
+            assertThat(statuses(notifications)).containsExactly("resolved");
+            assertThat(folder.resolve("ran-once")).doesNotExist();
+            assertThat(folder.resolve("ran-upstream")).doesNotExist();
+        }
+    }
+
+    private static List<String> statuses(Path notifications) throws IOException {
+        return Files.readAllLines(notifications).stream()
+                .filter(line -> line.contains("\"subject\":\"reported\""))
+                .map(line -> new JsonObject(line).getString("status"))
+                .toList();
+    }
+}
