@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.ThisUser;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardLauncher;
 import io.github.indexercoordinator.guard.GuardTools;
@@ -60,6 +61,7 @@ public final class EmbeddedNode {
         Configuration configuration =
                 ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess()).load(file);
         configuration.warnings().forEach(LOG::warn);
+        ThisUser.rootWarning().ifPresent(LOG::warn);
         Secret token = configuration.http().token();
         if (!token.present()) {
             Path home = Path.of(System.getProperty("user.home"));

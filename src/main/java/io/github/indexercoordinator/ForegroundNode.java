@@ -111,9 +111,7 @@ final class ForegroundNode implements NodeRunner {
         if (configuration.indexers().isEmpty()) {
             LOG.warn("no jobs are configured; add them under indexers and reload");
         }
-        if (ThisUser.isRoot()) {
-            LOG.warn("this node and its jobs run as root; run it as the user that owns the application's files");
-        }
+        ThisUser.rootWarning().ifPresent(LOG::warn);
         if (!handledSignals.contains("HUP")) {
             LOG.warn(
                     "SIGHUP is ignored, so the configuration cannot be reloaded; start the node without nohup or -Xrs");

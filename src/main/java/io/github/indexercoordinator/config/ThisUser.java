@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The user that this process runs as. */
 public final class ThisUser {
@@ -26,5 +27,13 @@ public final class ThisUser {
     public static boolean owns(Path file) throws IOException {
         Object owner = Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
         return !Files.exists(SELF) || owner.equals(Files.getAttribute(SELF, "unix:uid"));
+    }
+
+    /** The warning that a node logs at startup if it runs as root. */
+    public static Optional<String> rootWarning() {
+        return isRoot()
+                ? Optional.of(
+                        "this node and its jobs run as root; run it as the user that owns the application's files")
+                : Optional.empty();
     }
 }
