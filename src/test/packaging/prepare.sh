@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# usage: prepare.sh [DIRECTORY]
+# The part of scripts/test-packages that needs the network. Creates $WORK/root, $WORK/dist and $WORK/previous.
+set -euo pipefail
+previous_release=0f7ecdf
+
+bootstrap_root() {
+  local suite mirror
+  # shellcheck source=/dev/null
+  suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
+  # shellcheck disable=SC2016 # apt expands the field
+  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $suite" | sed -n 1p)
+  mmdebstrap --variant=apt --dpkgopt=force-unsafe-io \
+    --include=ca-certificates,cron,dbus,jq,needrestart,php-cli,procps,sudo,systemd-sysv,tzdata \
+    "$suite" "$WORK/root" "deb $mirror $suite main"
+}
+
+provide_current_release() {
+  if [ -z "$1" ]; then
+    git clone --quiet "$PROJECT" "$WORK/clone"
+    "$WORK/clone/scripts/package"
+  fi
+  cp -R "${1:-$WORK/clone/target/dist}/." "$WORK/dist"
+  rm -rf "$WORK/clone"
+  (cd "$WORK/dist" && sha256sum --check --quiet SHA256SUMS)
+  lintian --allow-root --fail-on error "$WORK"/dist/*.deb
+}
+
+provide_previous_release() {
+  local cached=${RELEASE_CACHE:-$PROJECT/target/releases}/$previous_release.deb source=$WORK/previous-source
+  if [ ! -f "$cached" ]; then
+    mkdir "$source"
+    git -C "$PROJECT" archive "$previous_release" | tar --extract --directory "$source"
+    # Static analysis takes most of the build time and does not change the classes.
+    sed -i '/-Xplugin:ErrorProne/d; /-Werror/d' "$source/pom.xml"
+    MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" "$source/scripts/package"
+    install -D -m 644 "$source"/target/dist/*.deb "$cached.${WORK##*.}"
+    mv "$cached.${WORK##*.}" "$cached"
+  fi
+  install -D -m 644 "$cached" "$WORK/previous/indexer-coordinator.deb"
+}
+
+export TMPDIR=$WORK
+chmod 711 "$WORK" # apt downloads as its own user
+declare -A steps
+for step in bootstrap_root provide_current_release provide_previous_release; do
+  "$step" "${1:-}" >"$WORK/$step.log" 2>&1 &
+  steps[$step]=$!
+done
+for step in "${!steps[@]}"; do
+  if ! wait "${steps[$step]}"; then
+    tail -n 50 "$WORK/$step.log"
+    echo "FAILED: $step" >&2
+    exit 1
+  fi
+done
+chmod 700 "$WORK"
