@@ -141,22 +141,27 @@ final class RedlockIT {
                         .anyMatch(node -> node.events().count("lock-won", "price") > 0
                                 && node.events().of("lock-won", "price").stream()
                                         .anyMatch(won -> "all".equals(won.getString("triggerId")))));
-        eventually("each node has decided", () -> decisions() == nodes.size());
+        eventually("each node has decided", () -> nodes.stream().allMatch(node -> decisions(node) > 0));
         for (RedisProcess server : servers) {
             assertTrue(server.ask("XRANGE", RunHistory.STREAM, "-", "+").contains("\"triggerId\":\"all\""));
         }
-        assertEquals(nodes.size(), decisions());
+        nodes.forEach(node -> assertEquals(1, decisions(node), node.name()));
     }
 
-    /** How often nodes have decided on it; that what waits has its run in the end is no other decision. */
-    private long decisions() {
-        return nodes.stream()
-                .flatMap(node -> Stream.of("lock-won", "skipped", "queued")
-                        .flatMap(kind -> node.events().of(kind, "price").stream()))
+    /**
+     * How often a node has answered the trigger. Starting a queued run is the node's answer only if it gave no other:
+     * a different node queued the trigger first, because the nodes' waits for new servers end at different times.
+     */
+    private static long decisions(Node node) {
+        List<JsonObject> events = Stream.of("lock-won", "skipped", "queued")
+                .flatMap(kind -> node.events().of(kind, "price").stream())
                 .filter(event -> "all".equals(event.getString("triggerId")))
+                .toList();
+        long answers = events.stream()
                 .filter(event ->
                         !event.getString("event").equals("lock-won") || "trigger".equals(event.getString("reason")))
                 .count();
+        return answers > 0 ? answers : events.size();
     }
 
     @Test
