@@ -188,9 +188,12 @@ public final class Decision {
         if ((heard <= fence && fence <= sight.clock()) || (running && !terms.queue())) {
             return fence; // the last run will do
         }
-        return ledger.wanted() > fence
-                ? ledger.wanted() // so will the next one, which is owed already
-                : Math.max(fence + 1, heard); // any that begins from now on
+        if (ledger.wanted() > fence) {
+            return ledger.wanted(); // The pending run covers the trigger.
+        }
+        // The arrival time is rounded up. A fencing token in the future would cover triggers that arrive during its
+        // run.
+        return Math.max(fence + 1, Math.min(heard, sight.clock()));
     }
 
     /** What was wanted for a trigger that has come before. */

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** What this node remembers of one indexer: all that it was ever shown, joined. Used from the indexer's context. */
 public final class Memory {
-    private static final Duration FRESH = Duration.ofMinutes(5);
+    /** Only a recent reply predicts the store's clock, because the two clocks may drift apart by 1%. */
+    private static final Duration FRESH = Duration.ofSeconds(1);
     /**
-     * How far a guess stays behind, µs: as much as a step of the boot clock. Ahead of the store's clock it would date a run later than the
-     * trigger that other nodes have heard with us, and they would want another one.
+     * How far a guess stays behind, in µs: one step of the boot clock plus the drift. A fencing token ahead of the
+     * store's clock would cover triggers that arrive after its run has started.
      */
-    private static final long BEHIND = 10_000;
+    private static final long BEHIND = 20_000;
 
     private final Map<LockStore, Shown> answers = new HashMap<>();
     private Ledger ledger = Ledger.NONE;

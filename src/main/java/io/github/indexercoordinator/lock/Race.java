@@ -311,7 +311,9 @@ public final class Race {
             Sight sight = new Sight(obstacles.indexerTaken() || busy.get(), obstacles.groupTaken(), now, asked);
             Answer answer = answer(joined, obstacles, sight);
             boolean undecided = patient && obstacles.indexerTaken() && !stores.agree(copies.values(), joined.fence());
-            if (!answer.granted() && (!seen || undecided)) {
+            // A guessed clock is behind, so only a read can show that the last run covered a trigger.
+            boolean needsRead = !seen && (!answer.granted() || answer.asks().contains(Kind.SETTLED));
+            if (needsRead || (!answer.granted() && undecided)) {
                 return Future.succeededFuture(AGAIN);
             }
             if (!trustsFreeLock(answer, sight)) {

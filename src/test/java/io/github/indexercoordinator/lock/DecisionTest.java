@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Decision.Sight;
 import io.github.indexercoordinator.lock.Decision.Terms;
+import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +85,21 @@ final class DecisionTest {
         assertEquals(
                 Kind.GRANTED,
                 decide(done, false, false, QUEUE, ask("t"), later()).kind());
+    }
+
+    @Test
+    void triggerAfterAnInstantRunGetsItsOwnRunDespiteTheCoarseClock() {
+        // Both triggers arrive within one step of the boot clock, which ticks before the second is decided.
+        Duration nextTick = ASKED.plus(BootClock.STEP);
+        Ask first = new Ask(Optional.of("first"), "test", nextTick);
+        Ask second = new Ask(Optional.of("second"), "test", nextTick);
+        Ledger done = completed(decide(Ledger.NONE, false, false, QUEUE, first).ledger());
+
+        Sight afterTick = new Sight(false, false, NOW + 10_000, nextTick);
+        Answer answer = Decision.decide(done, List.of(second), afterTick, QUEUE, "next");
+
+        assertThat(answer.asks()).containsExactly(Kind.GRANTED);
+        assertThat(done.fence()).isEqualTo(NOW);
     }
 
     @Test

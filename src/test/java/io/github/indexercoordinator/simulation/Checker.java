@@ -64,6 +64,14 @@ final class Checker {
         triggers.stream().filter(trigger -> trigger.indexer.equals(indexer)).forEach(trigger -> trigger.excused = true);
     }
 
+    /** Checked at once, because a later run would hide the loss. Instant fleets use ids, which have no grace period. */
+    void calledDuplicate(Asked asked) {
+        if (fleet.instant() && faults == 0 && !done(asked, 0) && !contentWithTheLast(asked)) {
+            world.tell("DUPLICATE without a run: %s", String.valueOf(asked.id));
+            findings.note("FAULT trigger settled by a run that started before it");
+        }
+    }
+
     // ---- at the start of a command
 
     void started(Command next) {

@@ -41,6 +41,9 @@ final class Command implements GuardedProcess {
     }
 
     private long length() {
+        if (node.fleet.instant()) {
+            return world.upTo(2 * MS);
+        }
         if (world.chance(0.2)) {
             return world.upTo(15_000 * MS);
         }

@@ -47,6 +47,9 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redlock3,queue,once"),
             of("mysql,follow"),
             of("redis+mysql!,queue,follow"),
+            of("redis,queue,calm,instant"),
+            of("mysql,calm,instant"),
+            of("redis+mysql,queue,calm,instant"),
             of("redlock3"),
             of("redlock3,queue"),
             of("redlock5,queue,exec,resume"),
@@ -84,6 +87,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
                 dependent ? new NodeSelector(List.of("n0", "n1")) : NodeSelector.ALL,
                 Optional.empty(),
                 Secret.NONE);
+    }
+
+    /** Whether runs and the gaps between triggers are shorter than one step of the nodes' clocks. */
+    boolean instant() {
+        return name.contains("instant");
     }
 
     /** Whether a majority decides. */

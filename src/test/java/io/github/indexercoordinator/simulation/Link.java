@@ -125,6 +125,9 @@ final class Link implements LockStore {
     }
 
     long delay() {
+        if (node.fleet.instant() && world.chance(0.15)) {
+            return world.upTo(40 * MS); // A busy host delays a decision past the clock's next step.
+        }
         return 100 + world.upTo(900) + (world.now() < slowUntil ? world.upTo(slowness * MS) : 0);
     }
 

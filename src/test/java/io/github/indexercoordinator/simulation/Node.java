@@ -51,6 +51,7 @@ import java.util.stream.Stream;
 final class Node {
     static final Duration KILL_GRACE = Duration.ofMillis(50);
 
+    final Fleet fleet;
     final List<Link> links = new ArrayList<>();
     long frozenUntil;
     boolean dead;
@@ -58,7 +59,6 @@ final class Node {
     private long freezing;
     private final int id;
     private final World world;
-    private final Fleet fleet;
     private final Checker checker;
     private final Set<Server> subscribed = new HashSet<>();
     private final Map<Server, Long> lastDelivery = new HashMap<>();
@@ -383,7 +383,12 @@ final class Node {
 
     void trigger(Asked asked, boolean broadcast) {
         Trigger trigger = new Trigger(asked.indexer, Optional.ofNullable(asked.id), "test", broadcast);
-        indexer(asked.indexer).trigger(trigger, decision -> asked.answered(id, decision));
+        indexer(asked.indexer).trigger(trigger, decision -> {
+            asked.answered(id, decision);
+            if (SkipReason.DUPLICATE.label().equals(decision.getString("reason"))) {
+                checker.calledDuplicate(asked);
+            }
+        });
     }
 
     /** As the publisher for Redis does: what a store has not told goes there alone, in order, until it is taken. */

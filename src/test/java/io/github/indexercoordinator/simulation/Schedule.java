@@ -81,15 +81,20 @@ final class Schedule {
         for (int i = world.random.nextInt(12); i >= 0; i--) {
             Asked first = new Asked(
                     INDEXERS.get(world.random.nextInt(INDEXERS.size())),
-                    world.chance(0.5) || fleet.atMostOnce() ? "t" + i : null);
-            boolean broadcast = fleet.redis() > 0 && world.chance(0.8);
+                    world.chance(0.5) || fleet.atMostOnce() || fleet.instant() ? "t" + i : null);
+            boolean broadcast = fleet.redis() > 0 && world.chance(fleet.instant() ? 0.3 : 0.8);
             long at = world.upTo(Fleet.SPAN);
             world.at(at, () -> ask(first, broadcast));
             if (first.id != null && world.chance(0.3)) {
                 long later = world.upTo(world.chance(0.5) ? 500 * MS : 10_000 * MS);
                 world.at(at + later, () -> send(first, broadcast));
             }
-            if (world.chance(0.4)) {
+            if (fleet.instant()) {
+                for (String prefix : List.of("u", "v", "w")) {
+                    Asked next = new Asked(first.indexer, prefix + i);
+                    world.at(at + world.upTo(20 * MS), () -> ask(next, broadcast));
+                }
+            } else if (world.chance(0.4)) {
                 Asked second = new Asked(first.indexer, fleet.atMostOnce() ? "u" + i : null);
                 world.at(at + world.upTo(3000 * MS), () -> ask(second, broadcast));
             }

@@ -32,7 +32,9 @@ final class SimulationTest {
     @MethodSource("fleets")
     void nothingHappensThatMustNot(Fleet fleet) {
         // Each of the servers costs time.
-        int schedules = fleet.redlock() || fleet.atMostOnce() || fleet.followsUp() ? SCHEDULES / 4 : SCHEDULES;
+        int schedules = fleet.redlock() || fleet.atMostOnce() || fleet.followsUp() || fleet.instant()
+                ? SCHEDULES / 4
+                : SCHEDULES;
         Findings found = Simulate.found(fleet, 1, schedules);
         assertEquals(List.of(), found.faults());
         assertEquals(schedules, found.of("schedules"));
@@ -43,6 +45,11 @@ final class SimulationTest {
                 .as("%s: %s", prefix, found.lines())
                 .isLessThanOrEqualTo((long) percent * schedules));
         assertTrue(found.of("runs") > schedules, () -> "hardly anything was run: " + found.lines());
+        if (fleet.instant()) {
+            // The clock cannot order these triggers and runs, and in doubt a trigger gets its own run.
+            assertThat(found.of("runs")).isLessThanOrEqualTo(found.of("triggers"));
+            return;
+        }
         assertTrue(
                 500 * found.of("unneeded run, without a fault") <= found.of("runs"),
                 () -> "too much is run twice: " + found.lines());
