@@ -102,6 +102,7 @@ function whyQueued(event) {
     group: "another job in its group runs first",
     nodes: "it must run on a different node",
     "max-runs": "the node has reached maxRuns",
+    draining: "the node is stopping",
     recovery: "a lock store is recovering from data loss",
   };
   return reasons[event.reason] ?? `waiting for ${event.holder ? `the run on ${event.holder}` : "the lock"}`;

@@ -122,7 +122,7 @@ QueuedEvent:
   required: [event, reason, since]
   properties:
     event: { type: string, const: queued }
-    reason: { type: string, description: "held, group, nodes, max-runs or recovery." }
+    reason: { type: string, description: "held, group, nodes, max-runs, draining or recovery." }
     since:
       type: integer
       format: int64

@@ -101,6 +101,7 @@ final class EventText {
             case GROUP -> "waiting for its group";
             case NODES -> "waiting for a node that may run it";
             case MAX_RUNS -> "waiting for a node below maxRuns";
+            case DRAINING -> "waiting for a node that is not stopping";
             case RECOVERY -> "waiting because a lock store lost its data";
         };
     }

@@ -12,6 +12,8 @@ public enum QueueReason {
     NODES,
     /** A node with fewer than {@code maxRuns} runs. */
     MAX_RUNS,
+    /** A node that is not stopping. */
+    DRAINING,
     /** The end of the wait that follows a lock store's data loss. */
     RECOVERY;
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import io.github.indexercoordinator.run.NodePhase;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
@@ -18,7 +19,7 @@ public record HealthRoutes(Readiness readiness) implements HttpRoutes {
 
     private void ready(RoutingContext request) {
         List<String> reasons = new ArrayList<>(readiness.reasons());
-        if (readiness.draining()) {
+        if (readiness.phase() != NodePhase.RUNNING) {
             reasons.add("the node is stopping");
         }
         if (reasons.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import io.github.indexercoordinator.run.NodePhase;
 import java.util.List;
 
 /** Whether the node can do its work. Asked from the HTTP verticle; answers at once, from what is known. */
@@ -7,6 +8,6 @@ public interface Readiness {
     /** What is missing, for people, one reason each: a store that does not respond, a subscription not confirmed. */
     List<String> reasons();
 
-    /** Whether the node is stopping and takes no triggers any more. */
-    boolean draining();
+    /** Whether the node is running or shutting down. */
+    NodePhase phase();
 }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.http;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.run.NodePhase;
 import io.github.indexercoordinator.trigger.ParsedTriggers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerParser;
@@ -47,7 +48,7 @@ public record TriggerRoutes(
     }
 
     private void post(RoutingContext request) {
-        if (readiness.draining()) {
+        if (readiness.phase() == NodePhase.STOPPING) {
             throw stopping();
         }
         try {
@@ -96,7 +97,8 @@ public record TriggerRoutes(
             request.fail(new HttpException(
                     503,
                     "The job was not started: its lock stores are unavailable. See /api/status, and retry later."));
-        } else if (SkipReason.DRAINING.label().equals(decision.getString("reason"))) {
+        } else if ("skipped".equals(decision.getString("event"))
+                && SkipReason.DRAINING.label().equals(decision.getString("reason"))) {
             request.fail(stopping());
         } else if (SkipReason.NOT_ELIGIBLE.label().equals(decision.getString("reason"))) {
             request.fail(new HttpException(503, "The job was not started: none of the nodes that may run it is up."));

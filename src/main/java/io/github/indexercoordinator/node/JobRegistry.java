@@ -73,6 +73,13 @@ final class JobRegistry {
         });
     }
 
+    /** Starts no more runs, while all jobs keep accepting triggers. Completes when all runs have ended. */
+    Future<?> drain() {
+        stopped = true;
+        return enqueue(() -> Future.join(
+                jobs.values().stream().map(job -> job.verticle().drain()).toList()));
+    }
+
     /** Completes when all runs have ended and released their locks. */
     Future<?> stop() {
         stopped = true;

@@ -60,6 +60,7 @@ import io.github.indexercoordinator.notify.NotifyVerticle;
 import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.github.indexercoordinator.run.JobPeers;
+import io.github.indexercoordinator.run.NodePhase;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunResources;
@@ -127,7 +128,7 @@ final class Node implements Readiness, StoreHealth.Listener {
     private final PingVerticle pings;
     private final RunOutputs outputs;
     private final List<LiveOutputs> liveOutputs;
-    private volatile boolean draining;
+    private volatile NodePhase phase = NodePhase.RUNNING;
 
     /** The stores connect on their own threads, and may report a change before the constructor has finished. */
     private final Promise<Void> constructed = Promise.promise();
@@ -484,14 +485,13 @@ final class Node implements Readiness, StoreHealth.Listener {
         return servers.fit();
     }
 
-    /** From now on the node says that it takes no triggers. */
-    void drain() {
-        draining = true;
+    void enter(NodePhase next) {
+        phase = next;
     }
 
     @Override
-    public boolean draining() {
-        return draining;
+    public NodePhase phase() {
+        return phase;
     }
 
     @Override

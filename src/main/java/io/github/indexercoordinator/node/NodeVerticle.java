@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.http.HttpVerticle;
+import io.github.indexercoordinator.run.NodePhase;
 import io.vertx.core.Closeable;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -20,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole node. Starts its parts in the order stores, indexers, sources of triggers, HTTP; stops them so that no trigger comes
- * any more, runs are ended and released, and only then connections go. Vert.x alone would close the connections first.
+ * The whole node. Starts its parts in the order stores, jobs, trigger sources, HTTP. Stops them in the steps of {@link
+ * NodePhase}, so that the connections outlast the runs. Vert.x alone would close the connections first.
  */
 public final class NodeVerticle extends VerticleBase {
     private static final int MOST_INDEXER_THREADS = 8;
@@ -141,9 +142,12 @@ public final class NodeVerticle extends VerticleBase {
         if (made == null || jobs == null) {
             return Future.succeededFuture();
         }
-        made.drain();
+        made.enter(NodePhase.DRAINING);
+        // Without a lock store, a stored trigger would be lost with this process, so triggers are refused at once.
+        Future<?> drained = Servers.shared(configuration.current()) ? jobs.drain() : Future.succeededFuture();
         // Each whatever became of the one before: a source that will not go must not keep locks held.
-        return undeployAll(sources)
+        return drained.andThen(idle -> made.enter(NodePhase.STOPPING))
+                .eventually(() -> undeployAll(sources))
                 .eventually(jobs::stop)
                 .eventually(() -> undeployAll(fronts))
                 .eventually(made::closeDoor)

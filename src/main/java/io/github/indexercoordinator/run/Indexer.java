@@ -71,6 +71,7 @@ public final class Indexer {
     private final Memory memory = new Memory();
     private final List<Waiting> waiting = new ArrayList<>();
     private final Promise<Void> drained = Promise.promise();
+    private final Promise<Void> stopped = Promise.promise();
 
     private IndexerSettings settings;
     private RunEvents events;
@@ -87,7 +88,7 @@ public final class Indexer {
     /** Whether a trigger has come, or a look was due, during the race under way. */
     private boolean again;
 
-    private boolean draining;
+    private NodePhase phase = NodePhase.RUNNING;
     /** Until when others go first; nothing in the past. */
     private Duration turn = Duration.ZERO;
 
@@ -127,7 +128,10 @@ public final class Indexer {
                 queues(),
                 events);
         rule = new PlacementRule(
-                settings, resources, () -> slots().acquire(settings.id(), () -> context.execute(this::slotAssigned)));
+                settings,
+                resources,
+                this::draining,
+                () -> slots().acquire(settings.id(), () -> context.execute(this::slotAssigned)));
         race = new Race(
                 contest,
                 resources.stores(),
@@ -218,7 +222,7 @@ public final class Indexer {
     }
 
     private void accept(Trigger trigger, Consumer<JsonObject> reply) {
-        if (draining) {
+        if (phase == NodePhase.STOPPING) {
             skip(trigger, SkipReason.DRAINING, Optional.empty(), reply);
         } else {
             Duration now = resources.clock().now();
@@ -253,7 +257,7 @@ public final class Indexer {
         boolean own = event.indexer().filter(settings.id()::equals).isPresent();
         if (event instanceof LockWon) {
             begun(own);
-        } else if (event instanceof Queued queued && own && (pinnedHere() || queued.reason() == QueueReason.MAX_RUNS)) {
+        } else if (event instanceof Queued queued && own && (pinnedHere() || leftToOtherNodes(queued))) {
             lookBy(Duration.ZERO, LOCK_SCATTER_MS);
         } else if (event instanceof Released released) {
             // An exec or socket lock completes nothing, so a run that was pending before it is still pending.
@@ -264,6 +268,10 @@ public final class Indexer {
                     released.run().fence(),
                     released.held().toMillis());
         }
+    }
+
+    private static boolean leftToOtherNodes(Queued queued) {
+        return queued.reason() == QueueReason.MAX_RUNS || queued.reason() == QueueReason.DRAINING;
     }
 
     private void begun(boolean own) {
@@ -305,7 +313,7 @@ public final class Indexer {
             look.cancel();
             look = null;
         }
-        if (!draining) {
+        if (phase != NodePhase.STOPPING) {
             Duration now = resources.clock().now();
             int scatter = scatterMs == 0 ? 0 : resources.random().nextInt(scatterMs);
             // Anybody may have sent the events that put a look off: after a while it is made all the same.
@@ -328,7 +336,7 @@ public final class Indexer {
 
     private void ask() {
         Duration left = turn.minus(resources.clock().now());
-        if (!asking && run == null && !left.isNegative() && !left.isZero()) {
+        if (!asking && run == null && !draining() && !left.isNegative() && !left.isZero()) {
             lookIn(left, 0);
         } else {
             race();
@@ -341,7 +349,8 @@ public final class Indexer {
             return;
         }
         asked = resources.clock().now();
-        if (draining || ((run != null || retirement != null) && waiting.isEmpty())) {
+        boolean polls = run == null && retirement == null && !draining();
+        if (phase == NodePhase.STOPPING || (!polls && waiting.isEmpty())) {
             return; // the end of our own run looks by itself
         }
         asking = true;
@@ -382,8 +391,8 @@ public final class Indexer {
             unanswered.queued().ifPresent(this::queuedForRecovery);
             unanswered(unanswered.again());
         }
-        if (draining) {
-            drainIfIdle();
+        if (phase == NodePhase.STOPPING) {
+            stopIfIdle();
         } else if (again) {
             again = false;
             ask();
@@ -408,7 +417,7 @@ public final class Indexer {
                 context);
         run = begun;
         answer(granted.answer(), event, begun);
-        if (draining) {
+        if (draining()) {
             begun.interrupt();
         }
         begun.begin().onSuccess(released -> over());
@@ -529,7 +538,9 @@ public final class Indexer {
 
     private void queue(Waiting asked, long since, Optional<Holder> holder) {
         boolean own = holder.filter(held -> !held.name().equals(settings.id())).isEmpty();
-        QueueReason reason = rule.obstacle().orElse(own ? QueueReason.HELD : QueueReason.GROUP);
+        QueueReason lock = own ? QueueReason.HELD : QueueReason.GROUP;
+        // A draining node will not start the run when the lock is free, so it wakes the other nodes now.
+        QueueReason reason = rule.obstacle().orElse(draining() ? QueueReason.DRAINING : lock);
         tell(events.queued(asked.trigger(), reason, since, holder), asked.reply());
     }
 
@@ -542,8 +553,9 @@ public final class Indexer {
         run = null;
         slots().release(settings.id());
         retireIfIdle();
-        if (draining) {
-            drainIfIdle();
+        if (draining()) {
+            drained.tryComplete();
+            stopIfIdle();
         } else if (!owing()) {
             lookBy(settings.ttl(), LOOK_SCATTER_MS);
         } else if (settings.groups().isEmpty()) {
@@ -553,24 +565,36 @@ public final class Indexer {
         }
     }
 
-    /** Takes no more triggers and begins no more runs. Completes when nothing runs here and everything is released. */
+    private boolean draining() {
+        return phase != NodePhase.RUNNING;
+    }
+
+    /** Starts no more runs, and stores triggers for the other nodes. Completes when no run is in progress. */
     public Future<Void> drain() {
-        draining = true;
+        if (phase == NodePhase.RUNNING) {
+            phase = NodePhase.DRAINING;
+        }
+        return run == null ? Future.succeededFuture() : drained.future();
+    }
+
+    /** Starts no more runs, and refuses triggers. Completes when no run is in progress and all locks are released. */
+    public Future<Void> stop() {
+        phase = NodePhase.STOPPING;
         if (look != null) {
             look.cancel();
         }
-        drainIfIdle();
-        return drained.future();
+        stopIfIdle();
+        return stopped.future();
     }
 
-    private void drainIfIdle() {
-        if (!asking) {
+    private void stopIfIdle() {
+        if (phase == NodePhase.STOPPING && !asking) {
             taken(waiting.size())
                     .forEach(asked -> skip(asked.trigger(), SkipReason.DRAINING, Optional.empty(), asked.reply()));
             if (run == null) {
                 slots().leave(settings.id());
                 Future<Void> free = loose ? race.giveUp() : Future.succeededFuture();
-                free.onSuccess(drained::tryComplete);
+                free.onSuccess(stopped::tryComplete);
             }
         }
     }
@@ -588,7 +612,7 @@ public final class Indexer {
                 .put("indexer", settings.id())
                 .put("state", state())
                 .put("waiting", waiting.size())
-                .put("draining", draining);
+                .put("draining", draining());
         return run == null ? status : status.mergeIn(run.status());
     }
 

@@ -91,6 +91,14 @@ public final class IndexerVerticle extends VerticleBase {
         return done.future();
     }
 
+    /** Starts no more runs, and completes when the current run has ended. May be called from any thread. */
+    public Future<Void> drain() {
+        Promise<Void> done = Promise.promise();
+        context.runOnContext(
+                hop -> withinStopWait(Objects.requireNonNull(indexer).drain()).onComplete(done));
+        return done.future();
+    }
+
     private static void triggered(Indexer indexer, Message<JsonObject> message) {
         indexer.trigger(Trigger.of(message.body()), decision -> {
             if (message.replyAddress() != null) {
@@ -102,14 +110,15 @@ public final class IndexerVerticle extends VerticleBase {
     /** Completes once nothing runs here and everything is released. */
     @Override
     public Future<?> stop() {
-        Indexer started = indexer;
-        if (started == null) {
-            return Future.succeededFuture();
+        return indexer == null ? Future.succeededFuture() : withinStopWait(indexer.stop());
+    }
+
+    private Future<Void> withinStopWait(Future<Void> runEnded) {
+        if (!runEnded.isComplete()) {
+            vertx.setTimer(
+                    Math.max(1, stopWait.get().toMillis()),
+                    waited -> Objects.requireNonNull(indexer).interrupt());
         }
-        Future<Void> drained = started.drain();
-        if (!drained.isComplete()) {
-            vertx.setTimer(Math.max(1, stopWait.get().toMillis()), waited -> started.interrupt());
-        }
-        return drained;
+        return runEnded;
     }
 }

@@ -15,35 +15,47 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies {@code nodes} and {@code maxRuns} to {@link Decision}. A node that may not start a run decides as if a group's
- * lock were taken, which stores the trigger for any node that may. Used from the job's context.
+ * Applies {@code nodes}, {@code maxRuns} and draining to {@link Decision}. A node that may not start a run decides as
+ * if a group's lock were taken, which stores the trigger for any node that may. Used from the job's context.
  */
 final class PlacementRule implements Race.Rule {
     private final Decision.Terms terms;
     private final boolean eligible;
+    private final BooleanSupplier draining;
     private final BooleanSupplier acquireSlot;
     private Optional<QueueReason> obstacle = Optional.empty();
 
-    PlacementRule(IndexerSettings job, RunResources resources, BooleanSupplier acquireSlot) {
+    PlacementRule(IndexerSettings job, RunResources resources, BooleanSupplier draining, BooleanSupplier acquireSlot) {
         this.terms = new Decision.Terms(
                 resources.node(),
                 job.whenBusy() == WhenBusy.QUEUE,
                 resources.remember(),
                 job.policy().onInterrupt() == OnInterrupt.FAIL);
         this.eligible = job.policy().nodes().matches(resources.node());
+        this.draining = draining;
         this.acquireSlot = acquireSlot;
     }
 
     @Override
     public Answer decide(Ledger ledger, List<Ask> asks, Sight sight, String token) {
         Answer answer = Decision.decide(ledger, asks, sight, terms, token);
-        if (answer.kind() != Decision.Kind.GRANTED || (eligible && acquireSlot.getAsBoolean())) {
-            obstacle = Optional.empty();
+        obstacle = answer.kind() == Decision.Kind.GRANTED ? admit() : Optional.empty();
+        if (obstacle.isEmpty()) {
             return answer;
         }
-        obstacle = Optional.of(eligible ? QueueReason.MAX_RUNS : QueueReason.NODES);
         Sight blocked = new Sight(sight.indexerTaken(), /* groupTaken= */ true, sight.clock(), sight.asked());
         return Decision.decide(ledger, asks, blocked, terms, token);
+    }
+
+    /** Takes a slot for the run, or returns why this node may not start it. */
+    private Optional<QueueReason> admit() {
+        if (!eligible) {
+            return Optional.of(QueueReason.NODES);
+        }
+        if (draining.getAsBoolean()) {
+            return Optional.of(QueueReason.DRAINING);
+        }
+        return acquireSlot.getAsBoolean() ? Optional.empty() : Optional.of(QueueReason.MAX_RUNS);
     }
 
     /** Why the last decision queued a run whose locks were free; empty if it did not. */

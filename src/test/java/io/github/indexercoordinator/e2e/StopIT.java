@@ -2,16 +2,20 @@ package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of a run, and of triggers, while its node waits for it before it stops. */
 final class StopIT {
@@ -53,7 +57,7 @@ final class StopIT {
     }
 
     @Test
-    void aTriggerThatOnlyFreshNodesCanQueueIsRunAfterwards() throws Exception {
+    void triggerQueuedBehindADrainingRunStartsOnAnotherNode() throws Exception {
         String queueing = waiting("30m")
                 .replace("directory: /tmp", "directory: /tmp, whenBusy: queue")
                 .replace("killGrace: 200ms", "killGrace: 200ms, minInterval: 0s");
@@ -62,14 +66,8 @@ final class StopIT {
         Command command = first.command("price");
         Node second = fleet.start("web2", queueing);
         Future<Void> stopping = first.undeploy();
-        // The one that works hears it no more, and the one that hears it has not heard how that work began.
-        eventually(
-                "only one is left to hear it",
-                () -> fleet.probe()
-                        .tell("publish", Fleet.TRIGGERS, "no-such-indexer")
-                        .equals("1"));
-        fleet.trigger("price", "t-2");
-        assertEquals("held", second.events().first("queued", "price").getString("reason"));
+        awaitDraining(first);
+        assertEquals("queued", first.request("price", "t-2").getString("event"));
         command.exit(0);
         answer(stopping);
         second.command("price").exit(0);
@@ -95,19 +93,74 @@ final class StopIT {
     }
 
     @Test
-    void aTriggerThatOnlyADrainingNodeHearsIsRefused() throws Exception {
+    void drainingNodeStoresTriggersForItsSuccessor() throws Exception {
         Node only = fleet.start("web1", waiting("30m"));
         only.request("price", "t-1");
         Command command = only.command("price");
         Future<Void> stopping = only.undeploy();
-        eventually(
-                "it takes no triggers",
-                () -> fleet.probe().tell("publish", Fleet.TRIGGERS, "stock").equals("0"));
+        awaitDraining(only);
+        fleet.trigger("stock", "t-2");
+        assertThat(only.events().first("queued", "stock").getString("reason")).isEqualTo("draining");
         assertEquals(503, only.http("GET", "/health/ready").statusCode());
         command.exit(0);
         answer(stopping);
         assertEquals(0, only.events().count("lock-won", "stock"));
         assertEquals("0", fleet.probe().tell("exists", "indexer_lock:price", "indexer_lock:stock"));
+
+        fleet.stop(only);
+        Node restarted = fleet.start("web1", waiting("30m"));
+        assertThat(restarted.events().first("lock-won", "stock").getString("triggerId"))
+                .isEqualTo("t-2");
+    }
+
+    @Test
+    void drainingNodeServesHttpTriggersAndRenewsSocketLocks(@TempDir Path folder) throws Exception {
+        Path socket = folder.resolve("door");
+        Node first = fleet.start("web1", waiting("30m") + "door: { socket: " + socket + " }");
+        first.request("price", "t-1");
+        Command command = first.command("price");
+        Node second = fleet.start("web2", waiting("30m"));
+        try (Program client = new Program(socket)) {
+            assertThat(client.ask("lock 0 stock")).startsWith("ok");
+            Future<Void> stopping = first.undeploy();
+            awaitDraining(first);
+            assertThat(first.http("POST", "/api/triggers/stock?id=t-2").statusCode())
+                    .isEqualTo(202);
+
+            // Forty heartbeats take longer than the TTL.
+            first.events().await(first.events().count("heartbeat", "price") + 40, "heartbeat", "price");
+            assertThat(client.ask("held")).startsWith("ok");
+            assertThat(fleet.holder("stock")).isSameAs(first);
+            assertThat(client.ask("unlock")).startsWith("ok");
+
+            assertThat(second.events().first("lock-won", "stock").getString("triggerId"))
+                    .isEqualTo("t-2");
+            command.exit(0);
+            answer(stopping);
+        }
+    }
+
+    @Test
+    void stoppingNodeWithoutALockStoreRefusesTriggers() throws Exception {
+        Node alone = new Node(Fleet.configuration("web1", waiting("30m") + "redis: { topology: none }"));
+        alone.deploy();
+        try {
+            alone.request("price", "t-1");
+            Command command = alone.command("price");
+            Future<Void> stopping = alone.undeploy();
+            isRenewed(alone);
+            assertThat(alone.http("POST", "/api/triggers/stock").statusCode()).isEqualTo(503);
+            command.exit(0);
+            answer(stopping);
+        } finally {
+            alone.stop();
+        }
+    }
+
+    private static void awaitDraining(Node node) throws Exception {
+        eventually(
+                "all jobs are draining",
+                () -> !node.http("GET", "/api/indexers").body().contains("\"draining\":false"));
     }
 
     /** More than once since now. */

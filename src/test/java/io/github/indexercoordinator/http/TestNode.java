@@ -20,6 +20,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.node.Version;
+import io.github.indexercoordinator.run.NodePhase;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.testing.SilenceableStore;
@@ -86,8 +87,8 @@ final class TestNode implements Readiness {
     }
 
     @Override
-    public boolean draining() {
-        return stopping;
+    public NodePhase phase() {
+        return stopping ? NodePhase.STOPPING : NodePhase.RUNNING;
     }
 
     private List<HttpRoutes> routes() {

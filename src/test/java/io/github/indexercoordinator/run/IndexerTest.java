@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.run;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +15,6 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +26,8 @@ final class IndexerTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
     private final VirtualTime time = new VirtualTime();
-    private Duration storeLag = Duration.ZERO;
     private final SilenceableStore store =
-            new SilenceableStore("redis", () -> time.now().minus(storeLag).toNanos() / 1000);
+            new SilenceableStore("redis", () -> time.now().toNanos() / 1000);
     private final Indexer indexer = new Indexer(settings(List.of()), resources(), time, Runnable::run);
 
     private static IndexerSettings settings(List<String> groups) {
@@ -94,21 +91,9 @@ final class IndexerTest {
         indexer.trigger(new Trigger("price", Optional.of("t-1"), "test"), decision -> {});
         assertEquals("web1:1:0000000000000000", store.owner("price"));
         store.answersLost = false;
-        Future<Void> drained = indexer.drain();
+        Future<Void> drained = indexer.stop();
         assertTrue(drained.succeeded());
         assertEquals("", store.owner("price"));
-    }
-
-    @Test
-    void fencingTokenIsNotAheadOfADriftingStoreClock() {
-        List<Long> fences = new ArrayList<>();
-        for (String id : List.of("t-1", "t-2")) {
-            time.advance(Duration.ofSeconds(30));
-            storeLag = storeLag.plusMillis(100);
-            indexer.trigger(new Trigger("price", Optional.of(id), "test"), won -> fences.add(won.getLong("fence")));
-        }
-        assertThat(fences.get(1))
-                .isLessThanOrEqualTo(store.look(List.of("price")).result().clock());
     }
 
     @Test

@@ -51,6 +51,7 @@ final class BrokenRulesTest {
                 "only a run that begins after a trigger will do ~ lock.Decision ~ heard <= fence && fence <= sight.clock() ~ fence > 0 ~ redis,queue",
                 "a fencing token is not in the future ~ lock.Decision ~ Math.min(heard, sight.clock()) ~ heard ~ redis+mysql,queue,calm,instant",
                 "a guessed clock settles no trigger ~ lock.Race ~ answer.asks().contains(Kind.SETTLED) ~ false ~ redis,queue,calm,instant",
+                "only a recent reply predicts a store's clock ~ lock.Memory ~ Duration.ofSeconds(1) ~ Duration.ofMinutes(5) ~ redis,queue,calm,instant",
                 "a fence is larger than all before ~ lock.Decision ~ Math.max(last.fence() + 1, need) ~ 0 ~ mysql,queue,jump",
                 "a living holder is given time when all have forgotten ~ lock.Race ~ asked.minus(forgottenSince).compareTo(recovery()) < 0 ~ false ~ redis,queue",
                 "a restarted Redis grants nothing for one TTL ~ lock.LockStores ~ store.age().compareTo(ttl) >= 0 ~ true ~ redis,queue",

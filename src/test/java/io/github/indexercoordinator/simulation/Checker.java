@@ -78,6 +78,9 @@ final class Checker {
         world.tell("START %s of %s, fence %d", next.token, next.indexer, next.fence);
         findings.count(next.exec ? "exec runs" : "runs");
         servers.forEach(server -> tenures.granted(next, server));
+        if (next.node.draining && !next.exec) {
+            findings.note("FAULT a draining node started a run");
+        }
         // All indexers are in one group.
         commands.stream().filter(Command::works).forEach(other -> overlap(other, next));
         if (!next.exec) {

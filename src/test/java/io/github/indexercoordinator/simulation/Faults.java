@@ -73,7 +73,9 @@ final class Faults {
     }
 
     private void kill(Node node, long time) {
-        if (!node.dead) {
+        if (fleet.drains()) {
+            node.drain(time);
+        } else if (!node.dead) {
             node.die();
             world.after(time, node::start);
         }

@@ -50,6 +50,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis,queue,calm,instant"),
             of("mysql,calm,instant"),
             of("redis+mysql,queue,calm,instant"),
+            of("redis+mysql!,queue,drain"),
             of("redlock3"),
             of("redlock3,queue"),
             of("redlock5,queue,exec,resume"),
@@ -92,6 +93,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether runs and the gaps between triggers are shorter than one step of the nodes' clocks. */
     boolean instant() {
         return name.contains("instant");
+    }
+
+    /** Whether nodes drain and restart instead of crashing. */
+    boolean drains() {
+        return name.contains("drain");
     }
 
     /** Whether a majority decides. */

@@ -33,6 +33,7 @@ import io.github.indexercoordinator.run.WorkHost;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,6 +56,7 @@ final class Node {
     final List<Link> links = new ArrayList<>();
     long frozenUntil;
     boolean dead;
+    boolean draining;
 
     private long freezing;
     private final int id;
@@ -120,6 +122,7 @@ final class Node {
 
     void start() {
         dead = false;
+        draining = false;
         life++;
         Map<String, Indexer> made = new HashMap<>();
         RunResources resources = resources();
@@ -162,6 +165,21 @@ final class Node {
         world.tell("RESTART of node %d", id);
         die();
         world.after(world.upTo(3000 * MS), this::start);
+    }
+
+    /** Shuts down in order, waiting this long for its runs, and starts again. */
+    void drain(long wait) {
+        after(0, () -> {
+            if (draining) {
+                return;
+            }
+            draining = true;
+            after(wait, () -> indexers.values().forEach(Indexer::interrupt));
+            Future.join(indexers.values().stream().map(Indexer::drain).toList())
+                    .compose(drained -> Future.join(
+                            indexers.values().stream().map(Indexer::stop).toList()))
+                    .onSuccess(stopped -> restart());
+        });
     }
 
     private boolean survivesRestart(Command command) {

@@ -32,7 +32,7 @@ final class SimulationTest {
     @MethodSource("fleets")
     void nothingHappensThatMustNot(Fleet fleet) {
         // Each of the servers costs time.
-        int schedules = fleet.redlock() || fleet.atMostOnce() || fleet.followsUp() || fleet.instant()
+        int schedules = fleet.redlock() || fleet.drains() || fleet.atMostOnce() || fleet.followsUp() || fleet.instant()
                 ? SCHEDULES / 4
                 : SCHEDULES;
         Findings found = Simulate.found(fleet, 1, schedules);
