@@ -41,6 +41,8 @@
     <redisson.version>3.52.0</redisson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <!-- Integration tests mostly wait, so three JVMs fit on two cores. -->
+    <test.forks>3</test.forks>
     <testcontainers.version>2.0.5</testcontainers.version>
     <uplot.version>1.6.30</uplot.version>
     <vertx.version>5.2.3</vertx.version>
@@ -417,7 +419,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.2</version>
         <configuration>
-          <argLine>${surefire.argLine}</argLine>
+          <argLine>${surefire.argLine} -XX:TieredStopAtLevel=1</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
             <!-- Without a registry the images that Testcontainers starts for itself (reaper, disk check, gateway) are pulled for minutes, in vain. -->
@@ -425,15 +427,29 @@
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
           </environmentVariables>
-          <excludedGroups>${excluded.tests}</excludedGroups>
           <trimStackTrace>true</trimStackTrace>
         </configuration>
         <executions>
           <execution>
+            <id>parallel</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <excludedGroups>quiet,${excluded.tests}</excludedGroups>
+              <forkCount>${test.forks}</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests that saturate the CPU or depend on timing run alone. The verify goal covers both executions. -->
+            <id>quiet</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+            <configuration>
+              <excludedGroups>!quiet,${excluded.tests}</excludedGroups>
+            </configuration>
           </execution>
         </executions>
       </plugin>

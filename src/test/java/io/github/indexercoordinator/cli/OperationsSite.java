@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
@@ -43,7 +44,7 @@ final class OperationsSite implements AutoCloseable {
         redis.start();
         String onRedis = more.contains("redis:") ? "" : "redis: { uris: [%s] }".formatted(redis.uri());
         // Commands fall back to the local node, which must not be a real one on the default port.
-        String http = more.contains("http:") ? "" : "\nhttp: { port: " + RedisProcess.freePort() + " }";
+        String http = more.contains("http:") ? "" : "\nhttp: { port: " + Ports.free() + " }";
         file = Files.writeString(directory.resolve("c.yaml"), """
                 node: web1
                 %s

@@ -10,6 +10,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.lock.Ask;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TriggerIT {
     private final Vertx vertx = Vertx.vertx();
     private final RedisProcess redis = new RedisProcess();
-    private final int httpPort = RedisProcess.freePort();
+    private final int httpPort = Ports.free();
 
     @TempDir
     private Path directory;

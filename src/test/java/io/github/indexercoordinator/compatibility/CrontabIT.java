@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.vertx.core.Vertx;
@@ -160,7 +161,7 @@ final class CrontabIT {
         List<String> cases = Stream.concat(CASES.stream(), Stream.of("new")).toList();
         Files.writeString(
                 Files.createDirectories(home.resolve("conf")).resolve("coordinator.yaml"),
-                settings(server, redis.port(), cases) + "http: { port: " + RedisProcess.freePort() + " }\n");
+                settings(server, redis.port(), cases) + "http: { port: " + Ports.free() + " }\n");
         Files.copy(Release.CURRENT_JAR, home.resolve("indexer-coordinator.jar"));
         Files.copy(Path.of("scripts/indexer-coordinator"), home.resolve("indexer-coordinator"));
         // Keeps the launcher from building its class archive in the background, which would outlive the test.

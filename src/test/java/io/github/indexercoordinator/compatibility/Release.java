@@ -2,6 +2,7 @@ package io.github.indexercoordinator.compatibility;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.indexercoordinator.testing.CachedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ enum Release {
             # Static analysis takes most of the build time and does not change the classes.
             sed -i '/-Xplugin:ErrorProne/d; /-Werror/d' pom.xml
             ./mvnw --batch-mode --quiet -Dmaven.test.skip -Dspotless.check.skip package
-            touch built
             """;
 
     private final String commit;
@@ -44,16 +44,13 @@ enum Release {
     }
 
     /** The release's built source tree, cached in {@code $RELEASE_CACHE} or {@code target/releases}. */
-    synchronized Path tree() throws Exception {
-        Path tree = Path.of(System.getenv().getOrDefault("RELEASE_CACHE", "target/releases"), commit)
-                .toAbsolutePath();
-        if (!Files.exists(tree.resolve("built"))) {
+    Path tree() throws Exception {
+        Path cache = Path.of(System.getenv().getOrDefault("RELEASE_CACHE", "target/releases"));
+        return CachedDirectory.get(cache.resolve(commit), tree -> {
             Process lookup = new ProcessBuilder("bash", "-c", "git cat-file -e " + commit).start();
             assumeTrue(lookup.waitFor() == 0, "needs git and a clone with full history");
-            Files.createDirectories(tree);
             Programs.run(new ProcessBuilder("bash", "-c", BUILD, "build", commit, tree.toString()));
-        }
-        return tree;
+        });
     }
 
     Path jar() throws Exception {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * alone would write a number that somebody else has written.
  */
 @Tag("slow")
+@Tag("quiet")
 final class CounterIT extends DoorSite {
     private static final int PROGRAMS = 50;
     private static final int NODES = 3;

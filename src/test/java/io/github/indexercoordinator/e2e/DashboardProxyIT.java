@@ -7,7 +7,7 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.testing.BrowserPage;
 import io.github.indexercoordinator.testing.Chromium;
 import io.github.indexercoordinator.testing.Eventually;
-import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import java.io.IOException;
 import java.net.URI;
@@ -35,7 +35,7 @@ final class DashboardProxyIT {
     @TempDir
     private Path folder;
 
-    private final int port = RedisProcess.freePort();
+    private final int port = Ports.free();
 
     @Test
     void documentedRecipeServesTheDashboardBehindALogin() throws Exception {

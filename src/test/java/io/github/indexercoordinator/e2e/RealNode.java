@@ -3,7 +3,7 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 
 import io.github.indexercoordinator.testing.CoordinatorProcess;
-import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,7 +21,7 @@ record RealNode(String name, CoordinatorProcess process, int port) {
 
     /** Starts it; its configuration lies in the folder. */
     static RealNode start(String name, Path folder, String settings) throws IOException {
-        int port = RedisProcess.freePort();
+        int port = Ports.free();
         String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(name, port);
         Path file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);
         return new RealNode(name, CoordinatorProcess.start(folder, "-c", file.toString(), "run"), port);

@@ -11,7 +11,7 @@ import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.NotificationSink;
-import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Ports;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.URI;
@@ -41,7 +41,7 @@ final class SecretsIT {
     private final NotificationSink sink = new NotificationSink();
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final int port = RedisProcess.freePort();
+    private final int port = Ports.free();
 
     SecretsIT() throws IOException {}
 

@@ -7,9 +7,11 @@ import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whoever may publish triggers cannot end a run by them. */
+@Tag("quiet")
 final class StormIT {
     private static final int TRIGGERS = 100_000;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What many nodes ask of Redis when one more has died. */
 @Tag("slow")
+@Tag("quiet")
 final class TakeoverHerdIT {
     private static final int WATCHERS = 60;
     private static final String SETTINGS = """

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("two hundred leave no processor to others")
 @Tag("slow")
+@Tag("quiet")
 class GuardManyIT {
     private static final int MANY = 200;
 

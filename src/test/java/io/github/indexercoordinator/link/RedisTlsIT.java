@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.SelfSigned;
 import io.vertx.core.Vertx;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A server is trusted by its certificate and its name, and may want to know who asks. */
 class RedisTlsIT {
     private final Vertx vertx = Vertx.vertx();
-    private final int port = RedisProcess.freePort();
+    private final int port = Ports.free();
     private final List<LinkFailure> refusals = new CopyOnWriteArrayList<>();
     private final LinkListener counter = new LinkListener() {
         @Override

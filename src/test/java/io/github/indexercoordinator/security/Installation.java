@@ -8,7 +8,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.Main;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
-import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Ports;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.URI;
@@ -31,7 +31,7 @@ final class Installation implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final Path folder;
-    private final int port = RedisProcess.freePort();
+    private final int port = Ports.free();
     private final Map<String, String> environment = new HashMap<>();
     private final List<CoordinatorProcess> processes = new ArrayList<>();
 

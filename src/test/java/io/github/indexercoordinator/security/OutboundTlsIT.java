@@ -10,6 +10,7 @@ import io.github.indexercoordinator.security.Installation.Form;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.SelfSigned;
 import io.github.indexercoordinator.testing.SmtpServer;
@@ -37,7 +38,7 @@ final class OutboundTlsIT {
     private static final String HOST = "127.0.0.1";
     private static final String JOB = "indexers: { feed: { command: ['true'] } }\n";
     private static final String NO_REDIS = "redis: { topology: none }\n";
-    private static final int REDIS_PORT = RedisProcess.freePort();
+    private static final int REDIS_PORT = Ports.free();
 
     private static SelfSigned genuine;
     private static SelfSigned unrelated;

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The classes that decide, race, hold and run, through many faults. {@code scripts/simulate} has more, and tells a single schedule. */
 final class SimulationTest {
+    private static final int FIRST_SCHEDULES = 50;
     private static final int SCHEDULES = 2_000;
 
     /** Documented exceptions must stay rare: at most this many per 100 schedules. */
@@ -24,7 +25,7 @@ final class SimulationTest {
     @ParameterizedTest
     @MethodSource("fleets")
     void firstSchedulesHaveNoFault(Fleet fleet) {
-        assertThat(Simulate.found(fleet, 1, 50).faults()).isEmpty();
+        assertThat(Simulate.found(fleet, 1, FIRST_SCHEDULES).faults()).isEmpty();
     }
 
     @Tag("slow")
@@ -35,7 +36,7 @@ final class SimulationTest {
         int schedules = fleet.redlock() || fleet.drains() || fleet.atMostOnce() || fleet.followsUp() || fleet.instant()
                 ? SCHEDULES / 4
                 : SCHEDULES;
-        Findings found = Simulate.found(fleet, 1, schedules);
+        Findings found = Simulate.found(fleet, FIRST_SCHEDULES + 1, schedules);
         assertEquals(List.of(), found.faults());
         assertEquals(schedules, found.of("schedules"));
         assertThat(found.of("resumed runs") > 0).isEqualTo(fleet.resumes());

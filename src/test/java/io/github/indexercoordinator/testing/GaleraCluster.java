@@ -16,7 +16,7 @@ public final class GaleraCluster extends ServerProcess {
     private static final Path PROVIDER = Path.of("/usr/lib/galera/libgalera_smm.so");
 
     private final List<MariadbProcess> members = new ArrayList<>();
-    private final int port = RedisProcess.freePort();
+    private final int port = Ports.free();
 
     /** Starts everything, or skips the test if Galera or HAProxy is not installed. */
     public void start(Path folder) throws Exception {
@@ -25,9 +25,9 @@ public final class GaleraCluster extends ServerProcess {
                 .filter(Files::isExecutable)
                 .findFirst();
         assumeTrue(Files.exists(PROVIDER) && haproxy.isPresent(), "galera-4 or haproxy is not installed");
-        int seedPort = RedisProcess.freePort();
+        int seedPort = Ports.free();
         startMember(seedPort, "", 1);
-        startMember(RedisProcess.freePort(), "127.0.0.1:" + seedPort, 2);
+        startMember(Ports.free(), "127.0.0.1:" + seedPort, 2);
 
         runs(new ProcessBuilder(
                         haproxy.get().toString(),
@@ -46,12 +46,12 @@ public final class GaleraCluster extends ServerProcess {
                 "--binlog-format=ROW",
                 "--innodb-autoinc-lock-mode=2",
                 "--wsrep-sst-method=rsync",
-                "--wsrep-sst-receive-address=127.0.0.1:" + RedisProcess.freePort(),
+                "--wsrep-sst-receive-address=127.0.0.1:" + Ports.free(),
                 "--innodb-log-file-size=8M",
                 "--wsrep-cluster-address=gcomm://" + seed,
                 "--wsrep-node-address=127.0.0.1:" + groupPort,
                 "--wsrep-provider-options=gmcast.listen_addr=tcp://127.0.0.1:%d;ist.recv_addr=127.0.0.1:%d;gcache.size=16M;pc.weight=%d"
-                        .formatted(groupPort, RedisProcess.freePort(), weight));
+                        .formatted(groupPort, Ports.free(), weight));
         members.add(member);
         if (!seed.isEmpty()) {
             member.prepareForStateTransfer();

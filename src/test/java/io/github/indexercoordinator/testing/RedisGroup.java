@@ -34,7 +34,7 @@ public final class RedisGroup implements AutoCloseable {
     }
 
     private static final class Sentinel extends ServerProcess {
-        private final int port = RedisProcess.freePort();
+        private final int port = Ports.free();
 
         void start(Path folder, int primary) throws Exception {
             Path file =

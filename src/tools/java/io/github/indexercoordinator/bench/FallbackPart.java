@@ -12,7 +12,7 @@ import io.github.indexercoordinator.lock.mysql.MysqlNames;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.MariadbProcess;
-import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.Site;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -62,8 +62,7 @@ final class FallbackPart implements Bench.Part {
 
     /** Redis, which is down, and MySQL. */
     private static LockStores stores(Vertx vertx, int port) {
-        RedisAddress dead =
-                RedisAddress.of("redis://127.0.0.1:" + RedisProcess.freePort(), Duration.ofSeconds(1), "bench");
+        RedisAddress dead = RedisAddress.of("redis://127.0.0.1:" + Ports.free(), Duration.ofSeconds(1), "bench");
         RedisLink redis = new RedisLink(vertx, dead, new Random(1), LinkListener.NONE);
         MysqlAddress address = new MysqlAddress(
                 MariadbProcess.uri(port, DATABASE),

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.bench;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 
-import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
 import java.net.URI;
@@ -34,7 +34,7 @@ final class PackagePart implements Bench.Part {
         Path home = site.folder().resolve("indexer-coordinator");
         String launcher = home.resolve("bin/indexer-coordinator").toString();
         run(launcher, "--build-class-archive");
-        int port = RedisProcess.freePort();
+        int port = Ports.free();
         Files.writeString(home.resolve("conf/coordinator.yaml"), settings(site, port));
 
         long[] millis = new long[STARTS];

@@ -25,7 +25,7 @@ public final class FaultProxy implements AutoCloseable {
     public FaultProxy(String serverHost, int serverPort) throws IOException {
         this.serverHost = serverHost;
         this.serverPort = serverPort;
-        listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        listener = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
         Thread accepting = new Thread(this::accept, "fault-proxy");
         accepting.setDaemon(true);
         accepting.start();

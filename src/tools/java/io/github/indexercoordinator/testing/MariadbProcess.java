@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ public final class MariadbProcess extends ServerProcess {
     private static @Nullable MariadbProcess shared;
 
     private final MariadbProgram program;
-    private final int port = RedisProcess.freePort();
+    private final int port = Ports.free();
     private final List<String> options;
     private final Map<String, String> environment = new HashMap<>();
     private final Path folder;
@@ -91,7 +90,6 @@ public final class MariadbProcess extends ServerProcess {
     public MariadbProcess start() throws Exception {
         Path data = folder.resolve("data");
         if (!Files.exists(data)) {
-            Files.createDirectory(data);
             program.install(data);
             Files.writeString(folder.resolve("init.sql"), """
                     CREATE DATABASE IF NOT EXISTS shop;
@@ -173,10 +171,8 @@ public final class MariadbProcess extends ServerProcess {
     @Override
     public void close() {
         kill();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
+        try {
+            CachedDirectory.deleteTree(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -38,7 +38,7 @@ public final class NodeProcess {
      * @param settings the configuration in YAML, without {@code node} and {@code http}
      */
     public static NodeProcess start(String name, Path folder, String settings) throws IOException {
-        int port = RedisProcess.freePort();
+        int port = Ports.free();
         // A token of its own, so that none is made in the home of whoever runs this.
         String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(name, port);
         Path file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);

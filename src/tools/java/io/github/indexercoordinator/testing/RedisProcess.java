@@ -8,20 +8,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import redis.embedded.core.ExecutableProvider;
 
 /** The Redis server of Maven Central as a process of its own, on a free port, without persistence: to be killed, stopped, started. */
 public final class RedisProcess extends ServerProcess {
     static final Path EXECUTABLE = unpacked();
 
-    private final int port = freePort();
+    private final int port = Ports.free();
     private final List<String> options;
 
     /** A server that is not started yet; the options are as on the command line, {@code --maxmemory}, {@code 1mb}. */
@@ -87,19 +85,6 @@ public final class RedisProcess extends ServerProcess {
     @Override
     public void close() {
         kill();
-    }
-
-    /**
-     * A port that nothing listens on. None of those that the system gives to whoever connects: one of them could be taken while a server is
-     * away. The members of a cluster talk to each other on the port that is 10,000 higher.
-     */
-    public static int freePort() {
-        int port = ThreadLocalRandom.current().nextInt(10_000, 22_000);
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException taken) {
-            return freePort();
-        }
     }
 
     private boolean listens() {

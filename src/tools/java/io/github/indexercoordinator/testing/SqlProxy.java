@@ -21,7 +21,7 @@ public final class SqlProxy implements AutoCloseable {
     private static final int COM_QUIT = 0x01;
     private static final int COM_STMT_EXECUTE = 0x17;
 
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger pipelined = new AtomicInteger();
     private final int serverPort;
