@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OutputLines {
     private static final int MARGIN = 512;
+    private static final List<String> DELIMITERS = List.of(" ", "\t", "\"", "'", ",");
     private static final Logger log = LoggerFactory.getLogger(OutputLines.class);
 
     private final Consumer<String> lines;
@@ -53,13 +55,21 @@ final class OutputLines {
 
     private void cut() {
         if (line.length() > Limits.LINE_CHARACTERS) {
-            // At a blank, if there is one near: else half a password would stand in each piece, and be recognised in
-            // neither.
-            int blank = line.lastIndexOf(" ", Limits.LINE_CHARACTERS - 1);
-            int end = blank > Limits.LINE_CHARACTERS - MARGIN ? blank + 1 : Limits.LINE_CHARACTERS;
+            int end = endOfPiece();
             // The two halves of a character outside the basic plane stay together.
             deliver(Character.isHighSurrogate(line.charAt(end - 1)) ? end - 1 : end);
         }
+    }
+
+    /** Prefers a nearby delimiter, because a secret that is cut in two is masked in neither piece. */
+    private int endOfPiece() {
+        for (String delimiter : DELIMITERS) {
+            int at = line.lastIndexOf(delimiter, Limits.LINE_CHARACTERS - 1);
+            if (at > Limits.LINE_CHARACTERS - MARGIN) {
+                return at + 1;
+            }
+        }
+        return Limits.LINE_CHARACTERS;
     }
 
     private void deliver(int length) {

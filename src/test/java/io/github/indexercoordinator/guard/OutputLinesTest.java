@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.config.Limits;
@@ -53,6 +54,14 @@ class OutputLinesTest {
 
     private static ByteArrayInputStream stream(String text) {
         return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aValueInJsonSqlOrCsvStaysWhole() {
+        for (String delimiter : List.of("\"", "'", ",", "\t")) {
+            String start = "x".repeat(Limits.LINE_CHARACTERS - 5) + delimiter;
+            assertThat(lines(start + "pass-word")).containsExactly(start, "pass-word");
+        }
     }
 
     @Test
