@@ -25,6 +25,9 @@ public final class ConfigurationYaml {
         if (configuration.mysql().isEmpty()) {
             root.remove("mysql");
         }
+        if (configuration.door().isEmpty()) {
+            root.put("door", Map.of(Schema.DOOR_SOCKET.name(), ""));
+        }
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setSplitLines(false);
