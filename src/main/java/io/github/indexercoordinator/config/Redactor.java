@@ -58,7 +58,19 @@ public final class Redactor {
                 .flatMap(String::lines)
                 .map(String::strip)
                 .filter(line -> line.length() >= MIN_LENGTH && !SecretRules.isOrdinaryWord(line))
+                .flatMap(Redactor::withJsonForms)
                 .forEach(secrets::add);
+    }
+
+    /** PHP's json_encode also escapes slashes and non-ASCII characters, unless its flags turn that off. */
+    private static Stream<String> withJsonForms(String secret) {
+        String json = secret.replace("\\", "\\\\").replace("\"", "\\\"");
+        String ascii = json.chars()
+                .mapToObj(unit -> unit < 0x80
+                        ? Character.toString(unit)
+                        : "\\u" + HexFormat.of().toHexDigits((char) unit))
+                .collect(Collectors.joining());
+        return Stream.of(secret, json, ascii, json.replace("/", "\\/"), ascii.replace("/", "\\/"));
     }
 
     /** Masks the known secrets, and the password of any URL. */

@@ -41,9 +41,9 @@ final class SecretRules {
             "(?:-H|--header)[ =]?['\"]?(?<name>[\\w-]++): *" + HEADER_VALUE,
             "(?<![\\w-])(?<name>(?i:x-[\\w-]++|authorization)): *" + HEADER_VALUE);
 
-    /** The lookahead tells a port from a password, which may contain unescaped punctuation. */
-    private static final Pattern URL_PASSWORD =
-            Pattern.compile("://[^\\s/:\\[\"',]*+:(?!\\d{1,5}[/?\"',])(?<value>[^\\s@\"]*+(?:@[^\\s/\"]*)?)@");
+    /** The lookahead tells a port from a password, which may contain punctuation. JSON may escape the slashes. */
+    private static final Pattern URL_PASSWORD = Pattern.compile(
+            ":(?://|\\\\/\\\\/)[^\\s/:\\[\"',]*+:(?!\\d{1,5}\\\\?[/?\"',])" + "(?<value>[^\\s@\"]*+(?:@[^\\s/\"]*)?)@");
 
     private static final List<Pattern> SECRET_VALUES = compile(
             URL_PASSWORD.pattern(),
@@ -51,7 +51,8 @@ final class SecretRules {
             "https?://(?:hooks\\.[\\w.-]+|hc-ping\\.com|[^\\s'\"]*?/(?:web)?hooks?)/(?<value>[^\\s'\"]{12,})",
             "(?i:bearer) (?<value>[^\\s'\"]+)",
             "\\bcurl\\b[^|;]*? (?:-u|--user)[ =]?['\"]?[^\\s:]*:(?<value>[^\\s'\"]+)",
-            "\\b(?:mysql|mariadb)[^|;]*? -p" + SHELL_WORD,
+            // Not the options of a later command, or those in "find /backup/mysql -print".
+            "\\b(?:mysql|mariadb)(?:(?!&&)[^|;])*? -p(?!(?:rint[0f]?|rune|ath|erm)(?![^\\s;|]))" + SHELL_WORD,
             "\\b(?:redis-cli\\b[^|;]*? -a|sshpass -p) ?" + SHELL_WORD);
 
     /** YAML appends a line that is indented too far to the value above it. */
@@ -103,7 +104,7 @@ final class SecretRules {
     }
 
     static List<Span> urlPasswords(String text) {
-        return text.contains("://") ? spans(URL_PASSWORD, text) : List.of();
+        return text.contains("@") ? spans(URL_PASSWORD, text) : List.of();
     }
 
     /** Positions refer to the arguments joined by single spaces. */
@@ -118,8 +119,8 @@ final class SecretRules {
                 }
             }
         }
-        found.addAll(optionValues(arguments));
         found.removeIf(span -> SHELL_EXPANSION.matcher(span.in(line)).matches());
+        found.addAll(optionValues(arguments));
         return found;
     }
 

@@ -95,6 +95,8 @@ class RedactorTest {
                 "env: { AUTH_ENABLED: 'true', CACHE_KEY_PREFIX: shop, TOKEN_TTL: '3600' }",
                 "env: { USE_AUTH: 'true', MAX_TOKENS: '3600', AUTHOR: shop, PWD: shop }",
                 "command: [find, -print]",
+                "command: [find, /backup/mysql, -mtime, '+7', -print]",
+                "command: [sh, -c, 'mysqldump db >dump && report -pshop']",
                 "command: [bin/magento, 'oauth:token:shop']",
                 "command: [dump, --no-password, shop, --disable-keys, shop]"
             })
@@ -119,6 +121,29 @@ class RedactorTest {
         assertThat(new ConfigurationYaml(configuration, new Redactor(configuration, Map.of())).render())
                 .contains("X-Api-Key: ***", "***${X}")
                 .doesNotContain("hunter");
+    }
+
+    @Test
+    void secretsInJsonAreHidden() throws Exception {
+        Redactor redactor = mask("defaults: { env: { A_KEY: 'a/b+c', B_KEY: 'd\"e\\f/ü' } }\nindexers: { a: {} }");
+
+        assertThat(redactor.redact("a\\/b+c d\\\"e\\\\f/ü d\\\"e\\\\f\\/\\u00fc mysql:\\/\\/app:unknown@db\\/x"))
+                .isEqualTo("*** *** *** mysql:\\/\\/app:***@db\\/x");
+    }
+
+    @Test
+    void aDollarSignStartsAVariableOnlyInAShellLine() throws Exception {
+        Redactor redactor = mask("node: a");
+
+        assertThat(redactor.command(List.of("feed", "--password=$ECRET1"))).endsWith("--password=***");
+        assertThat(redactor.command(List.of("sh", "-c", "feed --password=$PW"))).endsWith("feed --password=$PW");
+    }
+
+    @Test
+    void aPasswordAtTheEndOfALongScriptIsHidden() {
+        List<String> command = List.of("sh", "-c", "mysqldump 2>&1" + " table".repeat(20_000) + " -phunter2");
+
+        assertThat(SecretRules.inCommand(command)).containsExactly("hunter2");
     }
 
     @Test
