@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.fleet;
 
-/** No node is running. */
+/** No node is running. An unreadable heartbeat does not count: a running node would replace it within seconds. */
 final class NoNodesRule extends NodeRule {
     @Override
     public String kind() {
@@ -9,13 +9,13 @@ final class NoNodesRule extends NodeRule {
 
     @Override
     void check(Membership nodes, FleetSnapshot fleet, Findings findings) {
-        if (nodes.live().isEmpty()
-                && nodes.uncertain().isEmpty()
-                && fleet.observer().isEmpty()) {
+        if (nodes.live().isEmpty() && fleet.observer().isEmpty()) {
             findings.report(Problem.critical(
                     kind(),
                     "fleet",
-                    "No node is running, so triggers and schedules start no jobs",
+                    nodes.uncertain().isEmpty()
+                            ? "No node is running, so triggers and schedules start no jobs"
+                            : "No node has a recent, readable heartbeat, so triggers and schedules may start no jobs",
                     "Start a node: systemctl start indexer-coordinator"));
         }
     }

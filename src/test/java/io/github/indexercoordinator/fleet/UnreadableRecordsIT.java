@@ -76,14 +76,14 @@ final class UnreadableRecordsIT {
     }
 
     @Test
-    void unreadableHeartbeatsDoNotMeanThatNoNodeRuns() throws Exception {
+    void aFleetWithoutAReadableHeartbeatIsCritical() throws Exception {
         Reader reader = connect(Setup.REDIS);
         stores.redis().tell("HSET", "indexer:history:records:node", "web1", "", "web2", "", "\n".repeat(100_000), "");
 
-        assertThat(reader.problems())
-                .singleElement()
-                .extracting(Problem::summary)
-                .asString()
+        List<Problem> problems = reader.problems();
+        assertThat(problems).extracting(Problem::kind).containsExactly("no-nodes", "unreadable-state");
+        assertThat(problems.get(0).summary()).contains("readable heartbeat");
+        assertThat(problems.get(1).summary())
                 .contains("and 2 more")
                 .doesNotContain("\n")
                 .hasSizeLessThan(1000);
