@@ -38,6 +38,9 @@ final class MailErrors {
         if (cause instanceof SSLException && root instanceof GeneralSecurityException) {
             return Optional.of("check the server's certificate and set ca to its issuer, or set tls: unverified");
         }
+        if (reason.startsWith("Missing -----")) {
+            return Optional.of("set ca to a PEM file with a certificate");
+        }
         if (reason.startsWith("STARTTLS required")) {
             return Optional.of("use a port with TLS, or set tls: none to send everything unencrypted");
         }

@@ -107,6 +107,19 @@ final class MailTransportIT {
         }
     }
 
+    @Test
+    void namesTheSettingIfCaHoldsNoCertificate() throws Exception {
+        SelfSigned identity = Objects.requireNonNull(CERTIFICATES.get("localhost"));
+        try (SmtpServer server = new SmtpServer("localhost", Mode.IMPLICIT, identity)) {
+            assertThat(error(
+                            "smtps://localhost:" + server.port(),
+                            MailTls.AUTO,
+                            identity.key().toString(),
+                            ""))
+                    .contains("set ca to a PEM file");
+        }
+    }
+
     private String error(String uri, MailTls tls, String ca, String helo) {
         var target = new NotifySettings.Mail(new Secret(uri), "a@example.com", List.of("b@example.com"), tls, ca, helo);
         return answer(TestDelivery.send(vertx, target, "web1")).error().orElse("");
