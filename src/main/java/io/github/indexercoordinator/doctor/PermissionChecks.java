@@ -67,12 +67,16 @@ public final class PermissionChecks {
         if (attributes.isDirectory() && (mode & STICKY) != 0) {
             return Optional.empty();
         }
+        return otherWriters(
+                mode, attributes.owner().getName(), attributes.group().getName());
+    }
+
+    static Optional<String> otherWriters(int mode, String owner, String group) {
         if ((mode & OTHERS_WRITE) != 0) {
             return Optional.of("all users");
         }
         // Many distributions give each user a private group of the same name, and a umask of 002.
-        String group = attributes.group().getName();
-        return (mode & GROUP_WRITE) != 0 && !group.equals(attributes.owner().getName())
+        return (mode & GROUP_WRITE) != 0 && !group.equals(owner)
                 ? Optional.of("members of the group " + group)
                 : Optional.empty();
     }

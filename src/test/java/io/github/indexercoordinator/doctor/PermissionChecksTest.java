@@ -75,6 +75,13 @@ class PermissionChecksTest {
         assertThat(check("node: a", "rw-r-----")).isEmpty();
     }
 
+    @Test
+    void writeAccessIsReportedForAnyGroupButTheOwnersPrivateOne() {
+        assertThat(PermissionChecks.otherWriters(0660, "root", "www-data")).contains("members of the group www-data");
+        assertThat(PermissionChecks.otherWriters(0640, "root", "www-data")).isEmpty();
+        assertThat(PermissionChecks.otherWriters(0660, "deploy", "deploy")).isEmpty();
+    }
+
     private List<Finding> check(String yaml, String mode) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
         chmod(file, mode);
