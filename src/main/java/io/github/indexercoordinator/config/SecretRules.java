@@ -41,9 +41,16 @@ final class SecretRules {
             "(?:-H|--header)[ =]?['\"]?(?<name>[\\w-]++): *" + HEADER_VALUE,
             "(?<![\\w-])(?<name>(?i:x-[\\w-]++|authorization)): *" + HEADER_VALUE);
 
-    /** The lookahead tells a port from a password, which may contain punctuation. JSON may escape the slashes. */
-    private static final Pattern URL_PASSWORD = Pattern.compile(
-            ":(?://|\\\\/\\\\/)[^\\s/:\\[\"',]*+:(?!\\d{1,5}\\\\?[/?\"',])" + "(?<value>[^\\s@\"]*+(?:@[^\\s/\"]*)?)@");
+    /** JSON may escape the slashes. */
+    private static final String END_OF_SCHEME = ":(?://|\\\\/\\\\/)";
+
+    /**
+     * The first lookahead tells a port from a password, which may contain unescaped punctuation. The second stops at
+     * the next URL, which keeps the time linear in the length of an output line.
+     */
+    private static final Pattern URL_PASSWORD =
+            Pattern.compile(END_OF_SCHEME + "[^\\s/:\\[\"',]*+:(?!\\d{1,5}\\\\?[/?\"',])" + "(?<value>(?:(?!"
+                    + END_OF_SCHEME + ")[^\\s@\"])*+(?:@[^\\s/\"]*)?)@");
 
     private static final List<Pattern> SECRET_VALUES = compile(
             URL_PASSWORD.pattern(),

@@ -147,6 +147,14 @@ class RedactorTest {
     }
 
     @Test
+    void theSearchForAPasswordStopsAtTheNextUrl() throws Exception {
+        String servers = "tcp://h:1;".repeat(800);
+
+        assertThat(mask("node: a").redact(servers + "tcp://u:" + "x".repeat(50_000) + "@h"))
+                .isEqualTo(servers + "tcp://u:***@h");
+    }
+
+    @Test
     void secretsFromBeforeAReloadStayHidden() throws Exception {
         Redactor redactor = mask("indexers: { a: { env: { TOKEN: hunter2 } } }");
         redactor.add(load("indexers: { a: { env: { TOKEN: hunter3 } } }"));
