@@ -340,11 +340,14 @@ final class Node implements Readiness, StoreHealth.Listener {
                 new NotifyVerticle(live, fleet.monitor(), fleet.localProblems(), servers.records(), host.wallClock()));
     }
 
+    Deployable followUps() {
+        return followUps;
+    }
+
     List<Deployable> triggerSources() {
         List<Deployable> sources = new ArrayList<>();
         sources.add(new EventBusTriggerVerticle(parser, intake()));
         sources.addAll(redisTriggers);
-        sources.add(followUps);
         sources.add(new ScheduleVerticle(live, intake(), host.wallClock()));
         sources.addAll(magento.watches(intake(), fleet.localProblems()));
         return sources;

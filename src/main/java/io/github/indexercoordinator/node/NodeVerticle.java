@@ -31,6 +31,7 @@ public final class NodeVerticle extends VerticleBase {
     private final HostResources host;
     private final Secret httpToken;
     private final Deque<String> sources = new ArrayDeque<>();
+    private final Deque<String> followUps = new ArrayDeque<>();
     private final Deque<String> fronts = new ArrayDeque<>();
     /** Vertx.close() runs its hooks first, and then undeploys all verticles at once. It holds hooks only weakly. */
     private final Closeable stopBeforeVertxCloses =
@@ -85,6 +86,7 @@ public final class NodeVerticle extends VerticleBase {
         registry = jobs;
         return deployAll(made.notifiers(), new DeploymentOptions(), fronts)
                 .compose(deployed -> jobs.start())
+                .compose(deployed -> deploy(made.followUps(), new DeploymentOptions(), followUps))
                 .compose(deployed -> deployAll(made.triggerSources(), new DeploymentOptions(), sources))
                 .compose(deployed -> deploy(http, new DeploymentOptions(), fronts))
                 .compose(deployed -> made.openDoor())
@@ -143,10 +145,13 @@ public final class NodeVerticle extends VerticleBase {
             return Future.succeededFuture();
         }
         made.enter(NodePhase.DRAINING);
+        // Follow-ups are already stored. Queuing one here would hide it from the other nodes' frequent follow-up polls.
+        Future<?> followUpsStopped = undeployAll(followUps);
         // Without a lock store, a stored trigger would be lost with this process, so triggers are refused at once.
         Future<?> drained = Servers.shared(configuration.current()) ? jobs.drain() : Future.succeededFuture();
         // Each whatever became of the one before: a source that will not go must not keep locks held.
-        return drained.andThen(idle -> made.enter(NodePhase.STOPPING))
+        return Future.join(followUpsStopped, drained)
+                .andThen(idle -> made.enter(NodePhase.STOPPING))
                 .eventually(() -> undeployAll(sources))
                 .eventually(jobs::stop)
                 .eventually(() -> undeployAll(fronts))

@@ -141,6 +141,28 @@ final class StopIT {
     }
 
     @Test
+    void drainingNodeLeavesFollowUpsToOtherNodes() throws Exception {
+        String settings = waiting("30m").replace("stock: {}", "stock: {}, feed: { after: [stock] }");
+        Node first = fleet.start("web1", settings);
+        first.request("price", "t-1");
+        first.request("stock", "t-2");
+        Command price = first.command("price");
+        Command stock = first.command("stock");
+        Future<Void> stopping = first.undeploy();
+        awaitDraining(first);
+        stock.exit(0);
+        first.events().first("released", "stock");
+        isRenewed(first);
+        price.exit(0);
+        answer(stopping);
+        assertThat(first.events().count("queued", "feed")).isZero();
+
+        fleet.stop(first);
+        Node second = fleet.start("web2", settings);
+        second.command("feed").exit(0);
+    }
+
+    @Test
     void stoppingNodeWithoutALockStoreRefusesTriggers() throws Exception {
         Node alone = new Node(Fleet.configuration("web1", waiting("30m") + "redis: { topology: none }"));
         alone.deploy();
