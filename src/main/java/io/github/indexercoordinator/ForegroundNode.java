@@ -173,7 +173,7 @@ final class ForegroundNode implements NodeRunner {
         ConfigurationLoader discovery =
                 ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess().insisting());
         try {
-            while (!signalled.isDone()) {
+            while (true) {
                 Task task = tasks.take();
                 tasks.removeIf(task::equals);
                 if (task == Task.RELOAD) {

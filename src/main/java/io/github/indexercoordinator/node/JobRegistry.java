@@ -11,6 +11,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,11 +56,14 @@ final class JobRegistry {
         return enqueue(() -> prepareAll(live.current()));
     }
 
-    /** Activates a configuration. Completes without waiting for the runs of changed or removed jobs. */
+    /**
+     * Activates a configuration. Completes without waiting for the runs of changed or removed jobs. Fails with a {@link
+     * CancellationException} if the node is stopping.
+     */
     Future<?> apply(Configuration next) {
         return enqueue(() -> {
             if (stopped) {
-                return Future.failedFuture("the node is stopping");
+                return Future.failedFuture(new CancellationException("the node is stopping"));
             }
             // A job can start with its new settings before the configuration is replaced.
             live.redactor().add(next);
@@ -76,8 +80,11 @@ final class JobRegistry {
     /** Starts no more runs, while all jobs keep accepting triggers. Completes when all runs have ended. */
     Future<?> drain() {
         stopped = true;
-        return enqueue(() -> Future.join(
-                jobs.values().stream().map(job -> job.verticle().drain()).toList()));
+        // The drain can take hours, so it waits for earlier changes without holding up the refusal of later ones.
+        return enqueue(Future::succeededFuture)
+                .compose(applied -> Future.join(jobs.values().stream()
+                        .map(job -> job.verticle().drain())
+                        .toList()));
     }
 
     /** Completes when all runs have ended and released their locks. */

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.config.ReloadStatus;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,8 @@ public final class Reloader {
             }
         } catch (ConfigurationException invalid) {
             reject(invalid.faults());
+        } catch (CancellationException stopping) {
+            LOG.warn("not reloaded: the node is stopping; changes, including stop.wait, apply from its next start");
         } catch (RuntimeException unexpected) {
             LOG.error("internal error during the reload", unexpected);
             reject(List.of("internal error; see the node's log"));
@@ -66,6 +69,8 @@ public final class Reloader {
         } catch (ConfigurationException unavailable) {
             // Expected during a deployment; the next poll tries again.
             LOG.info("indexer discovery failed; keeping the current jobs: {}", unavailable.getMessage());
+        } catch (CancellationException stopping) {
+            LOG.info("Magento's indexers changed; keeping the current jobs because the node is stopping");
         } catch (RuntimeException unexpected) {
             LOG.error("internal error during indexer discovery", unexpected);
         }

@@ -14,12 +14,15 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives one {@link Indexer} its context, a worker, and its messages: triggers, events of other nodes, questions. Everything happens
  * there, one thing after the other.
  */
 public final class IndexerVerticle extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexerVerticle.class);
     private static final String STOP_NOW = "indexer.stop-now";
     private static final String MISSED = "indexer.missed";
 
@@ -115,8 +118,15 @@ public final class IndexerVerticle extends VerticleBase {
 
     private Future<Void> withinStopWait(Future<Void> runEnded) {
         if (!runEnded.isComplete()) {
+            Duration limit = stopWait.get();
+            if (!limit.isZero()) {
+                LOG.atInfo()
+                        .addKeyValue("indexer", settings.id())
+                        .addKeyValue("limitMs", limit.toMillis())
+                        .log("waiting for the run to finish");
+            }
             vertx.setTimer(
-                    Math.max(1, stopWait.get().toMillis()),
+                    Math.max(1, limit.toMillis()),
                     waited -> Objects.requireNonNull(indexer).interrupt());
         }
         return runEnded;

@@ -162,6 +162,42 @@ final class ReloadIT {
         assertThat(node.awaitExit()).isZero();
     }
 
+    @Test
+    void everySighupDuringADrainIsRefusedWithAWarning() throws Exception {
+        NodeProcess node =
+                NodeProcess.start("web1", folder, """
+                redis: { uris: '%s' }
+                stop: { wait: 1m }
+                indexers: { a: { command: [sleep, infinity], directory: / } }
+                """.formatted(redis.start().uri()));
+        try {
+            node.awaitReady();
+            assertThat(redis.ask("publish", Fleet.TRIGGERS, "a")).contains("1");
+            awaitLogLines(node, 1, "msg=lock-won");
+            node.process().destroy();
+            awaitLogLines(node, 1, "msg=\"waiting for the run to finish\" indexer=a");
+            for (int sent = 1; sent <= 2; sent++) {
+                Signal.send("HUP", node.process().pid());
+                awaitLogLines(node, sent, "level=warn msg=\"not reloaded: the node is stopping");
+            }
+            node.process().destroy();
+            assertThat(node.awaitExit()).isZero();
+            assertThat(node.lastLines(100)).noneMatch(line -> line.contains("level=error"));
+        } finally {
+            node.process().destroyForcibly();
+        }
+    }
+
+    private static void awaitLogLines(NodeProcess node, int count, String text) throws Exception {
+        eventually(
+                text,
+                Duration.ofSeconds(30),
+                () -> node.lastLines(100).stream()
+                                .filter(line -> line.contains(text))
+                                .count()
+                        == count);
+    }
+
     private void sighup(NodeProcess node, String yaml, Predicate<String> expected) throws Exception {
         Files.writeString(folder.resolve("web1.yaml"), yaml);
         Signal.send("HUP", node.process().pid());
