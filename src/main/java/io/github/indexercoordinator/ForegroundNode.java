@@ -123,7 +123,18 @@ final class ForegroundNode implements NodeRunner {
         try {
             work(vertx, new NodeVerticle(configuration, host, token), configuration);
         } finally {
+            close(vertx);
+        }
+    }
+
+    private static void close(Vertx vertx) throws CommandFailure {
+        try {
             vertx.close().await(10, TimeUnit.SECONDS);
+        } catch (TimeoutException slow) {
+            throw new CommandFailure(
+                    ExitCode.INTERNAL,
+                    "the node did not stop cleanly, so its last runs may be repeated;"
+                            + " check that the lock stores are reachable");
         }
     }
 

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.indexercoordinator.testing.NodeProcess;
 import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -176,6 +180,30 @@ final class StopIT {
             answer(stopping);
         } finally {
             alone.stop();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void stopThatCannotReleaseALockExplainsItsExitCode(@TempDir Path folder) throws Exception {
+        NodeProcess node = NodeProcess.start("web1", folder, """
+                redis: { uris: '%s' }
+                lock: { killGrace: 200ms }
+                indexers: { price: { command: [sh, -c, 'touch started; exec sleep infinity'], directory: '%s' } }
+                """.formatted(redis.uri(), folder));
+        try {
+            node.awaitReady();
+            fleet.trigger("price", "t-1");
+            eventually("the job has started", () -> Files.exists(folder.resolve("started")));
+            assertThat(redis.ask("client", "pause", "60000", "write")).contains("OK");
+            node.process().destroy();
+            assertThat(node.process().onExit().get(1, TimeUnit.MINUTES).exitValue())
+                    .isEqualTo(70);
+            assertThat(String.join("\n", node.lastLines(100)))
+                    .contains("check that the lock stores are reachable")
+                    .doesNotContain("internal error");
+        } finally {
+            node.process().destroyForcibly();
         }
     }
 
