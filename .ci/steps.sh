@@ -49,8 +49,11 @@ background() {
 }
 
 stop_steps() {
+  local name
   [ "${#running[@]}" = 0 ] || kill "${running[@]}" 2>/dev/null || true
-  wait
+  for name in "${!running[@]}"; do
+    finish "$name" || true
+  done
 }
 
 print_times() {

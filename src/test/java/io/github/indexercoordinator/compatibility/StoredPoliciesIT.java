@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A new node continues the work of a 0.2 node that was killed two hours ago. */
+@Tag("slow")
 final class StoredPoliciesIT {
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
