@@ -100,6 +100,7 @@ public final class Decision {
 
     private static Answer decideTriggers(Ledger ledger, List<Ask> asks, Sight sight, Terms terms, String token) {
         boolean running = sight.indexerTaken() && unfinished(ledger);
+        boolean pending = ledger.wanted() > ledger.fence();
         long need = ledger.wanted();
         List<Long> wants = new ArrayList<>();
         Map<String, Long> ids = new HashMap<>();
@@ -115,7 +116,7 @@ public final class Decision {
                 want = known(ledger, ids, key, sight.clock(), terms).orElse(want);
                 ids.put(key, want);
             }
-            newest = want > need ? ask.request(sight.clock()) : newest;
+            newest = want > need && !pending ? ask.request(sight.clock()) : newest;
             unsettled = want > ledger.settled() ? Optional.of(ask.request(sight.clock())) : unsettled;
             need = Math.max(need, want);
             wants.add(want);
@@ -179,21 +180,23 @@ public final class Decision {
     /** The fence of a completed run that would do for a trigger. */
     private static long want(Ledger ledger, Ask ask, boolean running, Sight sight, Terms terms) {
         if (ask.followUp().isPresent()) {
-            long nextRun =
-                    ledger.wanted() > ledger.fence() ? ledger.wanted() : Math.max(ledger.fence() + 1, sight.clock());
-            return ask.followUp().get().neededIn(ledger) ? nextRun : 0;
+            return ask.followUp().get().neededIn(ledger) ? nextRunAfter(sight.clock(), ledger) : 0;
         }
         long heard = sight.clock() - micros(sight.asked().minus(ask.heardAt()));
         long fence = ledger.fence();
         if ((heard <= fence && fence <= sight.clock()) || (running && !terms.queue())) {
             return fence; // the last run will do
         }
-        if (ledger.wanted() > fence) {
-            return ledger.wanted(); // The pending run covers the trigger.
-        }
-        // The arrival time is rounded up. A fencing token in the future would cover triggers that arrive during its
-        // run.
-        return Math.max(fence + 1, Math.min(heard, sight.clock()));
+        // The arrival time is rounded up, and a fencing token in the future would cover triggers during its run.
+        return nextRunAfter(Math.min(heard, sight.clock()), ledger);
+    }
+
+    /**
+     * The lowest fencing token of a new run that starts after this time. The pending run's token is not enough: if the
+     * ledger is outdated, that run may have completed already.
+     */
+    private static long nextRunAfter(long time, Ledger ledger) {
+        return Math.max(time, Math.max(ledger.wanted(), ledger.fence() + 1));
     }
 
     /** What was wanted for a trigger that has come before. */

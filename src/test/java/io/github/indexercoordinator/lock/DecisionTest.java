@@ -103,6 +103,20 @@ final class DecisionTest {
     }
 
     @Test
+    void triggerQueuedOnAnOutdatedLedgerSurvivesTheRunThatTheStoreLost() {
+        Ledger.Request earlier = new Ledger.Request("earlier", "test", 1);
+        Ledger outdated = completed(begun(30)).wanting(NOW - 20 * SECOND, earlier);
+        Ledger lost = completed(begun(10));
+
+        for (String id : List.of("t", "")) {
+            Ledger queued = decide(outdated, false, true, QUEUE, ask(id)).ledger();
+
+            assertThat(queued.next()).isEqualTo(earlier);
+            assertThat(decide(queued.join(lost), false, false, QUEUE).kind()).isEqualTo(Kind.GRANTED);
+        }
+    }
+
+    @Test
     void aPauseHoldsUntilItsEnd() {
         Ledger paused = Ledger.NONE.paused(new Pause(1, NOW + SECOND, "ops", "", 0));
         assertEquals(Kind.PAUSED, decide(paused, false, false, QUEUE, ask("t")).kind());
