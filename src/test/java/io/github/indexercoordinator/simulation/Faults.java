@@ -10,6 +10,9 @@ import java.util.List;
 
 /** Everything that strikes a fleet, and the people who intervene. */
 final class Faults {
+    private static final int FLUSH = 10;
+    private static final int STALL = 15;
+
     private final World world;
     private final Fleet fleet;
     private final List<Server> servers;
@@ -32,7 +35,7 @@ final class Faults {
         Link link = node.links.get(world.random.nextInt(servers.size()));
         Server server = link.server();
         long time = world.upTo(world.chance(0.5) ? 1500 * MS : 2 * Fleet.TTL);
-        int kind = world.random.nextInt(fleet.jumps() ? 15 : 13);
+        int kind = kind();
         world.tell("FAULT %d: node %d, %s, for %d ms", kind, node.id(), server.name, time / MS);
         switch (kind) {
             case 0, 1 -> kill(node, time);
@@ -54,7 +57,7 @@ final class Faults {
                     nodes.forEach(each -> each.unsubscribed(server));
                 }
             }
-            case 10 -> {
+            case FLUSH -> {
                 if (server.announces) {
                     server.flushedAt = world.now();
                     server.forget(world.chance(0.7));
@@ -65,11 +68,20 @@ final class Faults {
                 world.after(time, () -> server.readOnly = false);
             }
             case 12 -> node.links.forEach(each -> cut(node, each, time));
+            case STALL -> node.freezeAtNextLockWrite(time);
             default -> {
                 long by = 5000 * MS + world.upTo(25_000 * MS);
                 server.setClock(world.chance(0.5) ? by : -by);
             }
         }
+    }
+
+    /** Some rules matter in few of the mixed schedules, so they have a fleet with a single kind of fault. */
+    private int kind() {
+        if (fleet.stalls()) {
+            return STALL;
+        }
+        return fleet.flushes() ? FLUSH : world.random.nextInt(fleet.jumps() ? 15 : 13);
     }
 
     private void kill(Node node, long time) {

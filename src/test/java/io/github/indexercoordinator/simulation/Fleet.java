@@ -25,6 +25,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     static final long SPAN = 60_000 * MS;
 
     private static final int STORM = 20;
+    private static final int FLUSHES = 3;
 
     /** Those that every build goes through. */
     static final List<Fleet> ALL = List.of(
@@ -51,6 +52,8 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("mysql,calm,instant"),
             of("redis+mysql,queue,calm,instant"),
             of("redis+mysql!,queue,drain"),
+            of("mysql,queue,stall"),
+            of("redis,queue,flush"),
             of("redlock3"),
             of("redlock3,queue"),
             of("redlock5,queue,exec,resume"),
@@ -64,7 +67,14 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
                 name.contains("!"),
                 name.contains("queue"),
                 3,
-                name.contains("calm") ? 0 : STORM);
+                mostFaults(name));
+    }
+
+    private static int mostFaults(String name) {
+        if (name.contains("calm")) {
+            return 0;
+        }
+        return name.contains("flush") ? FLUSHES : STORM;
     }
 
     /** Whether jobs have {@code onInterrupt: fail}, except on node 0, which has an older configuration. */
@@ -93,6 +103,16 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether runs and the gaps between triggers are shorter than one step of the nodes' clocks. */
     boolean instant() {
         return name.contains("instant");
+    }
+
+    /** Whether every fault freezes a node while it waits for the reply to a lock write. */
+    boolean stalls() {
+        return name.contains("stall");
+    }
+
+    /** Whether every fault erases a running Redis, or resets it to a snapshot. */
+    boolean flushes() {
+        return name.contains("flush");
     }
 
     /** Whether nodes drain and restart instead of crashing. */

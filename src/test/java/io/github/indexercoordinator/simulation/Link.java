@@ -58,6 +58,9 @@ final class Link implements LockStore {
     @Override
     public Future<View> write(Write write) {
         long sent = world.now();
+        if (write.holds()) {
+            node.sentLockWrite();
+        }
         return call(() -> {
                     if (server.readOnly) {
                         throw new IllegalStateException("read-only");

@@ -59,6 +59,7 @@ final class Node {
     boolean draining;
 
     private long freezing;
+    private long stalling;
     private final int id;
     private final World world;
     private final Checker checker;
@@ -111,6 +112,17 @@ final class Node {
     /** Frozen while an answer is on its way, it must not take that for a new one. */
     void freezeAtNextCommand(long time) {
         freezing = time;
+    }
+
+    void freezeAtNextLockWrite(long time) {
+        stalling = time;
+    }
+
+    void sentLockWrite() {
+        if (stalling > 0) {
+            freeze(stalling);
+            stalling = 0;
+        }
     }
 
     void sent() {

@@ -14,7 +14,7 @@ final class Tenures {
 
     /** When a request last failed, by node, job and server. */
     private final Map<String, Long> lastFailure = new HashMap<>();
-    /** When a write that takes a token's locks last failed, was refused or arrived late. */
+    /** When a write that takes a token's locks last failed, was refused, or arrived or was answered late. */
     private final Map<String, Long> lastDisturbance = new HashMap<>();
 
     /** One run's locks in one server. */
@@ -47,7 +47,9 @@ final class Tenures {
     void asked(String token, Server server, long sent, boolean held) {
         if (held) {
             of(token, server).renewed = sent;
-        } else {
+        }
+        // A node that was frozen reads the reply too late to use it, and repeats the write.
+        if (!held || world.now() - sent > Fleet.TIMEOUT) {
             disturbed(token);
         }
     }
