@@ -85,6 +85,7 @@ public final class Indexer {
 
     private @Nullable Run run;
     private boolean asking;
+    private boolean hasRaced;
     /** Whether a trigger has come, or a look was due, during the race under way. */
     private boolean again;
 
@@ -304,8 +305,9 @@ public final class Indexer {
         if (run != null) {
             run.renewNow();
         }
-        // Those whose runs have ended meanwhile write that down first.
-        lookIn(waiting.isEmpty() ? settings.ttl() : LONGEST_TURN, LOOK_SCATTER_MS);
+        // Holders first restore their locks and record the runs that ended. A new node's first connection is no outage.
+        Duration idleDelay = hasRaced ? settings.ttl() : race.recovery();
+        lookIn(waiting.isEmpty() ? idleDelay : LONGEST_TURN, LOOK_SCATTER_MS);
     }
 
     private void lookIn(Duration delay, int scatterMs) {
@@ -354,6 +356,7 @@ public final class Indexer {
             return; // the end of our own run looks by itself
         }
         asking = true;
+        hasRaced = true;
         applyReload()
                 .compose(applied -> race.run(this::asks, () -> run != null))
                 .onSuccess(this::raced);

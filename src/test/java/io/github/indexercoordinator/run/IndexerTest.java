@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.IndexerSettings;
@@ -102,6 +103,20 @@ final class IndexerTest {
         indexer.start();
         time.advance(Duration.ofSeconds(29));
         assertEquals("web1:2:0000000000000000", store.owner("price"));
+        time.advance(Duration.ofSeconds(2));
+        assertTrue(hasRun());
+    }
+
+    @Test
+    void firstSubscriptionDoesNotPostponeAPendingRunByATtl() {
+        store.running("price", "web1:2:0000000000000000", Duration.ofSeconds(5), Duration.ofSeconds(1));
+        indexer.start();
+        time.advance(Duration.ofSeconds(5));
+        indexer.missedEvents();
+
+        // A live holder still gets one heartbeat plus the command timeout to restore a lost lock.
+        time.advance(Duration.ofSeconds(10));
+        assertFalse(hasRun());
         time.advance(Duration.ofSeconds(2));
         assertTrue(hasRun());
     }
