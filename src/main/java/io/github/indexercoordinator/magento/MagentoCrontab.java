@@ -19,7 +19,8 @@ public record MagentoCrontab(Path root) {
      * @throws IOException if a module cannot be read, because a missing line would stop that group's jobs
      */
     public List<String> lines() throws IOException {
-        String start = "* * * * * cd " + quote(root.toString()) + " && bin/magento cron:run ";
+        String program = String.join(" ", MagentoInstallations.program(root));
+        String start = "* * * * * cd " + quote(root.toString()) + " && " + program + " cron:run ";
         return canExcludeGroups()
                 ? List.of(start + "--exclude-group=index")
                 : otherGroups().stream()

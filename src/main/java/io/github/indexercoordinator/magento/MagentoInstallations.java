@@ -159,7 +159,7 @@ public final class MagentoInstallations implements Installations {
     }
 
     /** A checkout may have lost the bit that makes it a program. */
-    private static List<String> program(Path root) {
+    static List<String> program(Path root) {
         return Files.isExecutable(root.resolve("bin/magento")) ? List.of("bin/magento") : List.of("php", "bin/magento");
     }
 }

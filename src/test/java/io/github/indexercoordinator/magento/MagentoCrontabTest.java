@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +19,12 @@ class MagentoCrontabTest {
 
     @TempDir
     Path root;
+
+    @BeforeEach
+    void installMagento() throws IOException {
+        write("bin/magento", "#!/usr/bin/env php");
+        Files.setPosixFilePermissions(root.resolve("bin/magento"), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"vendor/magento/module-cron", "vendor/mage-os/module-cron", "app/code/Magento/Cron"})
@@ -47,6 +55,15 @@ class MagentoCrontabTest {
         write("app/code/Acme/Erp/etc/crontab.xml", "<config>");
 
         assertThatThrownBy(new MagentoCrontab(root)::lines).hasMessageContaining("Acme/Erp/etc/crontab.xml");
+    }
+
+    @Test
+    void aScriptThatIsNotExecutableIsStartedWithPhp() throws IOException {
+        Files.setPosixFilePermissions(root.resolve("bin/magento"), PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(new MagentoCrontab(root).lines())
+                .isNotEmpty()
+                .allSatisfy(line -> assertThat(line).contains(" && php bin/magento cron:run "));
     }
 
     private String line(String option) {
