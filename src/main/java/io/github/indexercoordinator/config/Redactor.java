@@ -86,12 +86,14 @@ public final class Redactor {
             }
         }
         BitSet hidden = new BitSet();
-        boolean encoded = text.contains("%");
+        boolean hasPercent = text.contains("%");
+        boolean hasPlus = text.contains("+");
         for (String secret : secrets) {
             for (int at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + 1)) {
                 hidden.set(at, at + secret.length());
             }
-            if (encoded && secret.length() <= MAX_ENCODED_LENGTH) {
+            boolean mayBeEncoded = hasPercent || (hasPlus && secret.contains(" "));
+            if (mayBeEncoded && secret.length() <= MAX_ENCODED_LENGTH) {
                 encodings
                         .computeIfAbsent(secret, Redactor::percentEncoded)
                         .matcher(text)
@@ -179,7 +181,7 @@ public final class Redactor {
         }
     }
 
-    /** Matches a secret with any of its punctuation percent-encoded, as it appears in an address. */
+    /** Matches a secret with any of its punctuation percent-encoded, as in an address. A space may be a plus sign. */
     private static Pattern percentEncoded(String secret) {
         HexFormat escapes = HexFormat.of().withPrefix("%");
         return Pattern.compile(secret.codePoints()
@@ -187,7 +189,7 @@ public final class Redactor {
                 .map(character -> character.matches("[A-Za-z0-9]")
                         ? character
                         : "(?:(?i:" + escapes.formatHex(character.getBytes(StandardCharsets.UTF_8)) + ")|"
-                                + Pattern.quote(character) + ")")
+                                + (character.equals(" ") ? "[ +]" : Pattern.quote(character)) + ")")
                 .collect(Collectors.joining()));
     }
 }

@@ -132,6 +132,14 @@ class RedactorTest {
     }
 
     @Test
+    void secretsWithSpacesAreHiddenInQueryStrings() throws Exception {
+        Redactor redactor = mask("defaults: { env: { A_KEY: 'two words', B_KEY: 'a b&c' } }\nindexers: { a: {} }");
+
+        assertThat(redactor.redact("/login?p=two+words")).isEqualTo("/login?p=***");
+        assertThat(redactor.redact("/login?p=a+b%26c&q=two%20words")).isEqualTo("/login?p=***&q=***");
+    }
+
+    @Test
     void aDollarSignStartsAVariableOnlyInAShellLine() throws Exception {
         Redactor redactor = mask("node: a");
 
