@@ -114,12 +114,7 @@ final class OutboundTlsIT {
                     "the messages arrive",
                     () -> requests.contains("/hook") && relay.transcript().contains("tls DATA"));
             for (String target : List.of("webhook", "c@example.com")) {
-                eventually(
-                        target + " is refused",
-                        () -> (process.out() + process.err())
-                                .lines()
-                                .anyMatch(line ->
-                                        line.contains(target) && line.contains("No subject alternative names")));
+                eventually(target + " is refused", () -> hasLine(process, target, "No subject alternative names"));
             }
             assertThat(wrongRelay.transcript()).isEmpty();
             assertThat(requests).doesNotContain("/wrong");
@@ -143,6 +138,50 @@ final class OutboundTlsIT {
     void storesWithADifferentNameAreRefused() throws Exception {
         assertRefused(redis("localhost"), "No name matching localhost");
         assertRefused(NO_REDIS + mysql("localhost"), "No name matching localhost");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "COMMAND", mode = EnumSource.Mode.EXCLUDE)
+    void aNodeRefusesStoresWithADifferentName(Form form) throws Exception {
+        CoordinatorProcess node = installation.start(form, redis("localhost") + mysql("localhost") + JOB);
+
+        for (String store : List.of("Redis", "MySQL")) {
+            eventually(store + " is refused", () -> hasLine(node, store, "No name matching localhost"));
+        }
+        assertThat(node.out() + node.err()).doesNotContain("connected to");
+    }
+
+    @Test
+    void verifyHostFalseAcceptsADifferentNameButNoUntrustedCertificate() throws Exception {
+        installation.environment().put("COORDINATOR_REDIS_TLS_VERIFY_HOST", "false");
+        installation.environment().put("COORDINATOR_MYSQL_TLS_VERIFY_HOST", "false");
+        CoordinatorProcess exec = installation.start(
+                Form.COMMAND, redis("localhost") + mysql("localhost") + JOB, "exec", "feed", "--", "true");
+        assertThat(exec.exitCode()).as(exec::err).isZero();
+
+        Files.writeString(installation.file("bundle.pem"), Files.readString(unrelated.certificate()));
+        installation.environment().remove("COORDINATOR_MYSQL_TLS_VERIFY_HOST");
+        assertRefused(redis("localhost"), "certification path");
+
+        installation.environment().remove("COORDINATOR_REDIS_TLS_VERIFY_HOST");
+        installation.environment().put("COORDINATOR_MYSQL_TLS_VERIFY_HOST", "false");
+        assertRefused(NO_REDIS + mysql("localhost"), "certification path");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "COMMAND", mode = EnumSource.Mode.EXCLUDE)
+    void aCaAddedToTheBundleIsTrustedWithoutARestart(Form form) throws Exception {
+        Files.writeString(installation.file("bundle.pem"), Files.readString(unrelated.certificate()));
+        CoordinatorProcess node = installation.start(form, NO_REDIS + """
+                indexers: { feed: { command: ['false'] } }
+                notify: { targets: [webhook: '%s/hook'] }
+                """.formatted(serve(genuine)));
+        installation.trigger("feed");
+        eventually("the webhook is refused", () -> hasLine(node, "webhook", "certification path"));
+
+        Files.writeString(installation.file("bundle.pem"), Files.readString(genuine.certificate()));
+
+        eventually("the message arrives", () -> requests.contains("/hook"));
     }
 
     @Test
@@ -191,6 +230,12 @@ final class OutboundTlsIT {
         CoordinatorProcess status = installation.start(Form.COMMAND, stores + JOB, "status");
         assertThat(status.exitCode()).isNotZero();
         assertThat(status.out() + status.err()).contains(reason);
+    }
+
+    private static boolean hasLine(CoordinatorProcess process, String subject, String reason) throws Exception {
+        return (process.out() + process.err())
+                .lines()
+                .anyMatch(line -> line.contains(subject) && line.contains(reason));
     }
 
     private static String redis(String host) {
