@@ -1,4 +1,4 @@
-/** Where the program starts: {@code Main}, and a node in the foreground. Stores are opened in {@code node.Servers}. */
+/** Where the program starts: {@code Main}, and a node in the foreground. Stores are opened in {@code store}. */
 @NullMarked
 package io.github.indexercoordinator;
 

@@ -2,9 +2,12 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.doctor.ZoneChecks;
 import io.github.indexercoordinator.http.HttpVerticle;
 import io.github.indexercoordinator.run.NodePhase;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Closeable;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -13,18 +16,24 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The whole node. Starts its parts in the order stores, jobs, trigger sources, HTTP. Stops them in the steps of {@link
- * NodePhase}, so that the connections outlast the runs. Vert.x alone would close the connections first.
+ * Starts and stops a whole node. It starts the parts in the order stores, jobs, trigger sources, HTTP. It stops them in
+ * the steps of {@link NodePhase}, so that the connections outlast the runs. Vert.x alone would close them first.
  */
 public final class NodeVerticle extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
     private static final int MOST_INDEXER_THREADS = 8;
 
     private final LiveConfiguration configuration;
@@ -32,7 +41,9 @@ public final class NodeVerticle extends VerticleBase {
     private final Secret httpToken;
     private final Deque<String> sources = new ArrayDeque<>();
     private final Deque<String> followUps = new ArrayDeque<>();
-    private final Deque<String> fronts = new ArrayDeque<>();
+    /** Notifications, HTTP and the fleet monitor, which outlast the runs in order to report how they ended. */
+    private final Deque<String> reporters = new ArrayDeque<>();
+
     /** Vertx.close() runs its hooks first, and then undeploys all verticles at once. It holds hooks only weakly. */
     private final Closeable stopBeforeVertxCloses =
             done -> context.runOnContext(hop -> stop().onComplete(stopped -> done.succeed()));
@@ -43,9 +54,9 @@ public final class NodeVerticle extends VerticleBase {
     private volatile int httpPort;
 
     /**
-     * A node, not yet started.
+     * Creates a node that starts when it is deployed.
      *
-     * @param httpToken what changes over HTTP need
+     * @param httpToken required by the HTTP routes that change state or return output
      */
     public NodeVerticle(Configuration configuration, HostResources host, Secret httpToken) {
         this.configuration = new LiveConfiguration(configuration);
@@ -65,40 +76,72 @@ public final class NodeVerticle extends VerticleBase {
 
     /** Succeeds when every store connection is open or has failed once. Call it after the deployment. */
     public Future<?> connectionsTried() {
-        return Objects.requireNonNull(parts).connectionsTried();
+        Node node = Objects.requireNonNull(parts);
+        List<Future<?>> attempts = new ArrayList<>(node.stores.firstAttempts());
+        node.socket.ifPresent(socket -> attempts.addAll(socket.stores().firstAttempts()));
+        node.triggers.subscriptions().forEach(subscription -> attempts.add(subscription.subscriptionTried()));
+        return Future.join(attempts).otherwiseEmpty();
     }
 
-    /** The port of the HTTP interface, once started. From any thread. */
+    /** The port of the HTTP API, once the node has started. May be called from any thread. */
     public int httpPort() {
         return httpPort;
     }
 
-    /** Fails when a part cannot be started, an address taken, or Redis is not what is configured; what has begun by then is stopped and released first. */
+    /**
+     * Fails if a part cannot start, an address is in use, or Redis cannot work as configured. The parts that have
+     * started by then are stopped first.
+     */
     @Override
     public Future<?> start() {
-        Node made = new Node(vertx, configuration, host);
-        parts = made;
+        Node node = new Node(vertx, configuration, host);
+        parts = node;
         stopping = null;
+        warnAboutMissingStores();
         ((VertxInternal) vertx).addCloseHook(stopBeforeVertxCloses);
-        HttpVerticle http = made.http(httpToken);
-        made.start();
-        JobRegistry jobs = new JobRegistry(vertx, configuration, made.resources(), job -> deploy(job, workers()));
+        HttpVerticle http = HttpApi.of(vertx, configuration, host, node, httpToken);
+        node.magento.start();
+        configuration.onChange(next -> warnAboutTimeZones());
+        JobRegistry jobs = new JobRegistry(vertx, configuration, node.runResources(), job -> deploy(job, workers()));
         registry = jobs;
-        return deployAll(made.notifiers(), new DeploymentOptions(), fronts)
+        return deployAll(node.notifiers(), new DeploymentOptions(), reporters)
                 .compose(deployed -> jobs.start())
-                .compose(deployed -> deploy(made.followUps(), new DeploymentOptions(), followUps))
-                .compose(deployed -> deployAll(made.triggerSources(), new DeploymentOptions(), sources))
-                .compose(deployed -> deploy(http, new DeploymentOptions(), fronts))
-                .compose(deployed -> made.openDoor())
-                .compose(deployed -> made.fit())
+                .compose(deployed -> deploy(node.followUps, new DeploymentOptions(), followUps))
+                .compose(deployed -> deployAll(node.triggerSources(), new DeploymentOptions(), sources))
+                .compose(deployed -> deploy(http, new DeploymentOptions(), reporters))
+                .compose(deployed -> withSocket(node, socket -> socket.listen(node.triggers, context)))
+                .compose(listening -> node.stores.redis().checkSetup())
                 // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
-                .compose(fit -> deploy(made.monitor(), FleetSide.deployment(), fronts))
+                .compose(checked -> deploy(node.fleet.monitor(), FleetSide.deployment(), reporters))
                 .onSuccess(deployed -> {
                     httpPort = http.port();
-                    made.readSuccesses();
-                    made.checkZones();
+                    node.readPastSuccesses();
+                    warnAboutTimeZones();
                 })
                 .recover(failure -> stop().transform(stopped -> Future.failedFuture(failure)));
+    }
+
+    private void warnAboutMissingStores() {
+        if (!StoreConnections.shared(configuration.current())) {
+            LOG.warn("no lock store is configured: locks are kept in memory and exclude no other node");
+        } else if (configuration.current().redis().topology() == Topology.NONE) {
+            LOG.warn("redis.topology is none: triggers must be sent to a node directly,"
+                    + " and events are not shared between nodes");
+        }
+    }
+
+    /** Runs in the background, so that neither a start nor a reload waits for it. */
+    private void warnAboutTimeZones() {
+        vertx.executeBlocking(
+                        () -> ZoneChecks.ofHost(System.getenv())
+                                .of(configuration.current(), host.wallClock().instant()),
+                        false)
+                .onSuccess(findings -> findings.forEach(finding -> LOG.warn(finding.line())))
+                .onFailure(cause -> LOG.warn("could not check the time zone data", cause));
+    }
+
+    private static Future<?> withSocket(Node node, Function<LocalSocket, Future<?>> action) {
+        return node.socket.map(action).orElseGet(Future::succeededFuture);
     }
 
     private DeploymentOptions workers() {
@@ -120,15 +163,14 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     private Future<String> deploy(Deployable verticle, DeploymentOptions options) {
-        // From a thread without a context they are no children of ours, which Vert.x would undeploy all at once before
-        // our stop().
+        // Deployed from this context, they would be our children, which Vert.x undeploys all at once before stop().
         CompletionStage<Future<String>> elsewhere =
                 CompletableFuture.supplyAsync(() -> vertx.deployVerticle(verticle, options));
-        // Composed here and not there, where a failure would come wrapped and nobody would know it.
+        // Composing on the other thread would wrap a failure in a CompletionException.
         return Future.fromCompletionStage(elsewhere, context).compose(deploying -> deploying);
     }
 
-    /** Completes once nothing of ours runs and every lock is released, or has run out. */
+    /** Completes when all runs have ended and their locks are released or expired. */
     @Override
     public Future<?> stop() {
         if (stopping == null) {
@@ -139,24 +181,25 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     private Future<?> stopInOrder() {
-        Node made = parts;
+        Node node = parts;
         JobRegistry jobs = registry;
-        if (made == null || jobs == null) {
+        if (node == null || jobs == null) {
             return Future.succeededFuture();
         }
-        made.enter(NodePhase.DRAINING);
+        node.readiness.enter(NodePhase.DRAINING);
         // Follow-ups are already stored. Queuing one here would hide it from the other nodes' frequent follow-up polls.
         Future<?> followUpsStopped = undeployAll(followUps);
         // Without a lock store, a stored trigger would be lost with this process, so triggers are refused at once.
-        Future<?> drained = Servers.shared(configuration.current()) ? jobs.drain() : Future.succeededFuture();
-        // Each whatever became of the one before: a source that will not go must not keep locks held.
+        Future<?> drained = StoreConnections.shared(configuration.current()) ? jobs.drain() : Future.succeededFuture();
+        // Every step runs even if an earlier one failed, so that a stuck source cannot keep locks held.
         return Future.join(followUpsStopped, drained)
-                .andThen(idle -> made.enter(NodePhase.STOPPING))
+                .andThen(idle -> node.readiness.enter(NodePhase.STOPPING))
                 .eventually(() -> undeployAll(sources))
                 .eventually(jobs::stop)
-                .eventually(() -> undeployAll(fronts))
-                .eventually(made::closeDoor)
-                .eventually(made::close);
+                .eventually(() -> undeployAll(reporters))
+                .eventually(() -> withSocket(node, LocalSocket::close))
+                .andThen(closed -> node.magento.stop())
+                .eventually(node.servers::close);
     }
 
     private Future<?> undeployAll(Deque<String> deployed) {

@@ -1,6 +1,6 @@
 /**
- * What the configuration names, opened once: {@link io.github.indexercoordinator.node.Servers} for nodes and for commands alike, {@link
- * io.github.indexercoordinator.node.Node} for a node, which {@link io.github.indexercoordinator.node.NodeVerticle} starts and stops.
+ * Assembles a node. {@code Node} constructs its parts, {@code NodeVerticle} starts and stops them, {@code EventRouter}
+ * passes events between them, and {@code Reloader} applies a new configuration. Start with {@code Node}.
  */
 @NullMarked
 package io.github.indexercoordinator.node;

@@ -42,6 +42,7 @@ final class ArchitectureTest {
             "magento",
             "contention",
             "run",
+            "store",
             "trigger.redis",
             "trigger",
             "lock.memory",

@@ -6,6 +6,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.time.SystemBootClock;
 import io.vertx.core.Vertx;
@@ -31,13 +32,14 @@ final class StoreReconnectIT {
         try (RedisProcess redis = new RedisProcess()) {
             Path file = Files.writeString(folder.resolve("c.yaml"), "redis: { uris: ['" + redis.uri() + "'] }");
             Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
-            Servers servers = Servers.ofNode(vertx, configuration, SystemBootClock.ofThisHost(), health);
+            StoreConnections stores =
+                    StoreConnections.ofNode(vertx, configuration, SystemBootClock.ofThisHost(), health);
             eventually("the first attempt fails", () -> health.firstOf("redis").failed());
 
             redis.start();
 
             eventually("the store is up", Duration.ofSeconds(20), () -> !health.silent("redis"));
-            answer(servers.close());
+            answer(stores.close());
         } finally {
             answer(vertx.close());
         }

@@ -1,6 +1,5 @@
-package io.github.indexercoordinator.node;
+package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.JarText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

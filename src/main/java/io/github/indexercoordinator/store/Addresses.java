@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.node;
+package io.github.indexercoordinator.store;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.MysqlSettings;
 import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.config.RedisSettings.Sentinel;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
+import io.github.indexercoordinator.config.Version;
 import io.github.indexercoordinator.link.AnyRedis;
 import io.github.indexercoordinator.link.ClusterSlot;
 import io.github.indexercoordinator.link.MysqlAddress;
@@ -35,7 +36,7 @@ public record Addresses(Configuration configuration) {
     }
 
     /** Every Redis server that must be told: one, several with Redlock, or none. */
-    List<RedisServer> everyRedis(String role) {
+    public List<RedisServer> everyRedis(String role) {
         List<RedisAddress> servers = redis(role);
         return switch (configuration.redis().topology()) {
             case NONE -> List.of();
@@ -74,7 +75,7 @@ public record Addresses(Configuration configuration) {
                 .toList();
     }
 
-    MysqlAddress mysql(MysqlSettings settings, String role) {
+    public MysqlAddress mysql(MysqlSettings settings, String role) {
         return new MysqlAddress(
                 settings.uri(),
                 settings.password()::readAgain,
@@ -93,7 +94,7 @@ public record Addresses(Configuration configuration) {
     }
 
     /** As the servers list it: this node, its version and configuration, and the role. */
-    String name(String role) {
+    public String name(String role) {
         return String.join(
                 "/",
                 "indexer-coordinator",

@@ -1,0 +1,137 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.EventPublisher;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.FanOutPublisher;
+import io.github.indexercoordinator.event.LogPublisher;
+import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.event.RecentEvents;
+import io.github.indexercoordinator.event.redis.LiveOutputs;
+import io.github.indexercoordinator.event.redis.RedisOutputs;
+import io.github.indexercoordinator.event.redis.RedisPublisher;
+import io.github.indexercoordinator.fleet.FleetMonitor;
+import io.github.indexercoordinator.followup.FollowUpVerticle;
+import io.github.indexercoordinator.link.RedisLink;
+import io.github.indexercoordinator.metrics.NodeMetrics;
+import io.github.indexercoordinator.metrics.RunTraces;
+import io.github.indexercoordinator.notify.PingVerticle;
+import io.github.indexercoordinator.run.IndexerVerticle;
+import io.github.indexercoordinator.store.RedisConnections;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Routes a node's events in both directions. {@link #publish} takes this node's events to the log, the event bus, the
+ * metrics and Redis. {@link #received} takes the events that Redis delivers, including this node's own, to the parts
+ * that wait for them. Thread-safe.
+ */
+final class EventRouter implements EventPublisher {
+    private static final Duration REDIS_RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final Vertx vertx;
+    private final LiveConfiguration live;
+    private final NodeHistory history;
+    private final Subscribers subscribers;
+    private final EventPublisher destinations;
+    private final List<LiveOutputs> outputRelays;
+
+    /** The parts of a node that react to events. */
+    record Subscribers(
+            FollowUpVerticle followUps,
+            NodeMetrics metrics,
+            RunTraces traces,
+            PingVerticle pings,
+            FleetMonitor monitor) {}
+
+    EventRouter(
+            Vertx vertx,
+            LiveConfiguration live,
+            EventJson json,
+            RedisConnections redis,
+            NodeHistory history,
+            Subscribers subscribers) {
+        this.vertx = vertx;
+        this.live = live;
+        this.history = history;
+        this.subscribers = subscribers;
+        destinations = new FanOutPublisher(destinations(json, redis));
+        outputRelays = redis.all().stream()
+                .map(link -> new LiveOutputs(link::send, redis.eventNames()))
+                .toList();
+        var unused = history.recent().follow(this::forwardToEmbedder);
+    }
+
+    private List<EventPublisher> destinations(EventJson json, RedisConnections redis) {
+        List<EventPublisher> all = new ArrayList<>();
+        all.add(new LogPublisher(json));
+        all.add((event, announced) -> vertx.eventBus().publish("indexer.events", json.write(event)));
+        all.add(history.recent());
+        all.add((event, announced) -> subscribers.followUps().onEvent(event));
+        all.add(subscribers.metrics());
+        all.add(subscribers.traces());
+        all.add(subscribers.pings());
+        all.add(subscribers.monitor());
+        Configuration.HistorySettings retention = live.current().history();
+        for (RedisLink link : redis.all()) {
+            all.add(new RedisPublisher(
+                    link::run,
+                    redis.eventNames(),
+                    json,
+                    retention.maxLength(),
+                    retention.keep(),
+                    redis.keys()::ledger,
+                    task -> vertx.setTimer(REDIS_RETRY_DELAY.toMillis(), due -> task.run())));
+            all.add(new RedisOutputs(link::send, redis.eventNames()).keeper(history.outputs()::of, json));
+        }
+        return all;
+    }
+
+    @Override
+    public void publish(CoordinatorEvent event, boolean announced) {
+        destinations.publish(event, announced);
+    }
+
+    /** Takes a message from the event channels. Any Redis client can send one, so it may be malformed or forged. */
+    void received(JsonObject message) {
+        outputRelays.forEach(relay -> relay.heard(message, history.outputs()::after));
+        history.recent().heard(message);
+        EventReader.read(message).map(PublishedEvent::event).ifPresent(event -> {
+            subscribers.monitor().observe(event);
+            subscribers.followUps().onEvent(event);
+            if (event instanceof CoordinatorEvent.Queued queued) {
+                IndexerVerticle.heard(vertx.eventBus(), queued.indexerId(), message);
+            }
+        });
+        subscribers.metrics().successes().heard(message);
+        if (message.getValue("locks") instanceof JsonArray locks) {
+            live.jobs().values().stream()
+                    .filter(job -> job.lockNames().stream().anyMatch(locks::contains))
+                    .forEach(job -> IndexerVerticle.heard(vertx.eventBus(), job.id(), message));
+        }
+    }
+
+    /** Reports to the jobs that a connection was down, so they cannot rely on having received every event. */
+    void reconnected() {
+        IndexerVerticle.missedEvents(vertx.eventBus());
+    }
+
+    private void forwardToEmbedder(RecentEvents.Told event) {
+        if (!event.heartbeat()) {
+            // On a clustered event bus, every embedded node would otherwise deliver its own copy.
+            vertx.eventBus()
+                    .publish(
+                            "indexer.fleet.events",
+                            new JsonObject(event.text()),
+                            new DeliveryOptions().setLocalOnly(true));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.http.ContentionRoutes;
+import io.github.indexercoordinator.http.DashboardRoutes;
+import io.github.indexercoordinator.http.EventRoutes;
+import io.github.indexercoordinator.http.FleetRule;
+import io.github.indexercoordinator.http.HealthRoutes;
+import io.github.indexercoordinator.http.HistoryRoutes;
+import io.github.indexercoordinator.http.HttpVerticle;
+import io.github.indexercoordinator.http.IndexerRoutes;
+import io.github.indexercoordinator.http.LockRoutes;
+import io.github.indexercoordinator.http.MetricsRoutes;
+import io.github.indexercoordinator.http.OpenApiRoutes;
+import io.github.indexercoordinator.http.OverviewRoutes;
+import io.github.indexercoordinator.http.PauseRoutes;
+import io.github.indexercoordinator.http.RunRoutes;
+import io.github.indexercoordinator.http.SettingsJson;
+import io.github.indexercoordinator.http.StatusRoutes;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.metrics.NodeRegistry;
+import io.github.indexercoordinator.run.Revoker;
+import io.github.indexercoordinator.trigger.KnownIndexers;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Function;
+
+/** Builds a node's HTTP server by connecting each group of routes to the parts that answer it. */
+final class HttpApi {
+    private HttpApi() {}
+
+    /** @param token required by the routes that change state or return output */
+    static HttpVerticle of(Vertx vertx, LiveConfiguration live, HostResources host, Node node, Secret token) {
+        Configuration configuration = live.current();
+        InstantSource wallClock = host.wallClock();
+        KnownIndexers jobs = node.triggers.jobs();
+        LockOperations locks = node.stores.operations();
+        NodeHistory history = node.history;
+        Function<String, JsonObject> jobSettings = job ->
+                SettingsJson.write(live.current(), job, wallClock.instant()).mergeIn(node.magento.backlog(job));
+        return new HttpVerticle(
+                configuration.http(),
+                token,
+                Limits.REQUEST_TIME,
+                List.of(
+                        new FleetRule(configuration.fleet()),
+                        node.triggers.httpRoutes(node.readiness),
+                        new DashboardRoutes(vertx, Version.uplot()),
+                        new OverviewRoutes(
+                                vertx,
+                                configuration.node(),
+                                live::jobs,
+                                history::contention,
+                                history.recent(),
+                                node.stores.locks(),
+                                node.stores.health(),
+                                node.fleet::nodesJson,
+                                wallClock),
+                        new IndexerRoutes(configuration.node(), jobs, locks, vertx.eventBus(), jobSettings),
+                        new StatusRoutes(node.fleet.monitor(), node.magento::backlog, live.redactor()),
+                        new PauseRoutes(jobs, locks),
+                        new LockRoutes(jobs, locks, new Revoker(live, locks, node.json, wallClock), node.events),
+                        new HistoryRoutes(history.events(), wallClock),
+                        new ContentionRoutes(vertx, jobs, history::contention, wallClock),
+                        new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),
+                        new EventRoutes(vertx, configuration.node(), history.recent(), history.journal()),
+                        new RunRoutes(history::output),
+                        new OpenApiRoutes(Version.current()),
+                        new HealthRoutes(node.readiness)));
+    }
+}

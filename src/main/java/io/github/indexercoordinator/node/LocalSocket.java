@@ -1,0 +1,56 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration.DoorSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.door.DoorVerticle;
+import io.github.indexercoordinator.store.StoreConnections;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
+/**
+ * Hosts the Unix socket through which local programs take locks and send triggers. It has its own Vert.x instance and
+ * store connections, so that its clients and the node's jobs cannot delay each other.
+ */
+final class LocalSocket {
+    private final LiveConfiguration live;
+    private final DoorSettings settings;
+    private final HostResources host;
+    private final Vertx vertx = NodeVertx.ofDoor();
+    private final Servers servers;
+
+    /** @param nodeServers used only without a lock store, because the locks are then in the node's memory */
+    LocalSocket(LiveConfiguration live, DoorSettings settings, HostResources host, Servers nodeServers) {
+        this.live = live;
+        this.settings = settings;
+        this.host = host;
+        servers = StoreConnections.shared(live.current())
+                ? Servers.ofCommand(vertx, live.current(), host.clock())
+                : nodeServers;
+    }
+
+    StoreConnections stores() {
+        return servers.stores();
+    }
+
+    /** @param nodeContext on which triggers are passed to the node */
+    Future<?> listen(TriggerSources triggers, Context nodeContext) {
+        return vertx.deployVerticle(new DoorVerticle(
+                live,
+                settings,
+                new DoorVerticle.Stores(stores().locks(), stores().health(), stores().sessions(host.clock())),
+                host.launcher(),
+                host.clock(),
+                triggers.parser(),
+                triggers.newIntake(),
+                nodeContext,
+                (jobs, colored) -> host.statusPage().read(live.current(), servers, jobs, colored)));
+    }
+
+    /** Disconnects the clients, which keep their locks until the leases expire, and closes the connections. */
+    Future<?> close() {
+        return Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList())
+                .eventually(servers::close)
+                .eventually(vertx::close);
+    }
+}

@@ -1,0 +1,37 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.http.Readiness;
+import io.github.indexercoordinator.run.NodePhase;
+import io.github.indexercoordinator.store.StoreConnections;
+import io.github.indexercoordinator.trigger.redis.RedisTriggerVerticle;
+import java.util.List;
+
+/** Reports whether a node can accept triggers, from what it already knows. Thread-safe. */
+final class NodeReadiness implements Readiness {
+    private final StoreConnections stores;
+    private final List<RedisTriggerVerticle> subscriptions;
+    private volatile NodePhase phase = NodePhase.RUNNING;
+
+    NodeReadiness(StoreConnections stores, List<RedisTriggerVerticle> subscriptions) {
+        this.stores = stores;
+        this.subscriptions = subscriptions;
+    }
+
+    void enter(NodePhase next) {
+        phase = next;
+    }
+
+    @Override
+    public NodePhase phase() {
+        return phase;
+    }
+
+    @Override
+    public List<String> reasons() {
+        List<String> missing = stores.health().missing(stores.locks());
+        boolean subscribed = subscriptions.stream().anyMatch(RedisTriggerVerticle::listening);
+        return missing.isEmpty() && stores.redis().responds() && !subscribed
+                ? List.of("the subscription to the trigger channel is not confirmed")
+                : missing;
+    }
+}

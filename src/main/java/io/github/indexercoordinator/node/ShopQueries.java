@@ -1,0 +1,61 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.link.MysqlReads;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.magento.Backlogs;
+import io.github.indexercoordinator.magento.ShopDatabase;
+import io.github.indexercoordinator.magento.ShopFault;
+import io.github.indexercoordinator.magento.ShopHealth;
+import io.github.indexercoordinator.magento.ShopJobs;
+import io.github.indexercoordinator.store.Addresses;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Queries Magento's tables over a connection of its own, so that a slow query cannot delay a lock write. Without
+ * Magento or without MySQL, it opens no connection. Thread-safe.
+ */
+final class ShopQueries {
+    private final ShopJobs jobs;
+    private final Optional<MysqlReads> connection;
+    private final Optional<ShopDatabase> database;
+
+    ShopQueries(Vertx vertx, Configuration configuration, LockOperations locks) {
+        jobs = new ShopJobs(configuration, locks::status);
+        Addresses addresses = new Addresses(configuration);
+        connection = configuration
+                .magento()
+                .flatMap(magento -> configuration.mysql())
+                .map(mysql -> new MysqlReads(vertx, addresses.mysql(mysql, "reads")));
+        database = connection.map(reads -> new ShopDatabase(
+                reads::ask, reads::change, configuration.magento().orElseThrow().tablePrefix()));
+    }
+
+    Optional<ShopDatabase> database() {
+        return database;
+    }
+
+    /** Counts the pending changes of each view. Empty without a database. */
+    Optional<Backlogs> backlogs() {
+        return database.map(jobs::backlogs);
+    }
+
+    /** Whether Magento's own cron has recently run its index jobs. False without a database. */
+    Future<Boolean> cronStillIndexes() {
+        return database.map(shop -> shop.cronIndexes(Instant.now())).orElseGet(() -> Future.succeededFuture(false));
+    }
+
+    /** The shop's current faults. Fails if its database or the lock stores are unreachable. */
+    Future<List<ShopFault>> faults() {
+        return new ShopHealth(jobs, database, Duration.ZERO).read(Instant.now());
+    }
+
+    Future<Void> close() {
+        return connection.map(MysqlReads::close).orElseGet(Future::succeededFuture);
+    }
+}

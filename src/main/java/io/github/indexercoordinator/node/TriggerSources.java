@@ -1,0 +1,110 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.redis.RedisEvents;
+import io.github.indexercoordinator.http.Readiness;
+import io.github.indexercoordinator.http.TriggerRoutes;
+import io.github.indexercoordinator.link.RedisServer;
+import io.github.indexercoordinator.store.Addresses;
+import io.github.indexercoordinator.store.RedisConnections;
+import io.github.indexercoordinator.trigger.EventBusTriggerVerticle;
+import io.github.indexercoordinator.trigger.KnownIndexers;
+import io.github.indexercoordinator.trigger.ScheduleVerticle;
+import io.github.indexercoordinator.trigger.TriggerIntake;
+import io.github.indexercoordinator.trigger.TriggerParser;
+import io.github.indexercoordinator.trigger.TriggerRejections;
+import io.github.indexercoordinator.trigger.TriggerRouter;
+import io.github.indexercoordinator.trigger.redis.FirstBringers;
+import io.github.indexercoordinator.trigger.redis.RedisTriggerVerticle;
+import io.vertx.core.Deployable;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** Builds the verticles through which a node receives triggers: the event bus, Redis pub/sub and the schedules. */
+final class TriggerSources {
+    private final LiveConfiguration live;
+    private final Supplier<TriggerRouter> routers;
+    private final EventJson json;
+    private final InstantSource wallClock;
+    private final KnownIndexers jobs;
+    private final TriggerParser parser;
+    private final TriggerRejections rejections;
+    private final List<RedisTriggerVerticle> subscriptions;
+
+    /** @param routers creates a router for each source, so that a flood from one does not delay the others */
+    TriggerSources(
+            LiveConfiguration live,
+            Supplier<TriggerRouter> routers,
+            EventRouter events,
+            EventJson json,
+            InstantSource wallClock) {
+        this.live = live;
+        this.routers = routers;
+        this.json = json;
+        this.wallClock = wallClock;
+        jobs = new KnownIndexers(live);
+        parser = new TriggerParser(jobs);
+        rejections = new TriggerRejections(events, wallClock);
+        FirstBringers duplicates = new FirstBringers();
+        subscriptions = new Addresses(live.current())
+                .everyRedis("triggers").stream()
+                        .map(server -> subscription(server, events, duplicates))
+                        .toList();
+    }
+
+    /** One connection subscribes to both the triggers and the events. */
+    private RedisTriggerVerticle subscription(RedisServer server, EventRouter events, FirstBringers duplicates) {
+        Configuration configuration = live.current();
+        RedisEvents eventChannels =
+                new RedisEvents(RedisConnections.eventNames(configuration), events::received, events::reconnected);
+        return new RedisTriggerVerticle(
+                server,
+                new SecureRandom(),
+                configuration.namespace() + configuration.triggers().channel(),
+                parser,
+                newIntake(),
+                List.of(eventChannels.channel()),
+                duplicates);
+    }
+
+    List<Deployable> verticles() {
+        List<Deployable> verticles = new ArrayList<>();
+        verticles.add(new EventBusTriggerVerticle(parser, newIntake()));
+        verticles.addAll(subscriptions);
+        verticles.add(new ScheduleVerticle(live, newIntake(), wallClock));
+        return verticles;
+    }
+
+    /** The entry point for one more source of triggers. */
+    TriggerIntake newIntake() {
+        return new TriggerIntake(routers.get(), rejections, json);
+    }
+
+    TriggerRoutes httpRoutes(Readiness readiness) {
+        return new TriggerRoutes(
+                parser,
+                routers.get(),
+                rejections,
+                readiness,
+                () -> UUID.randomUUID().toString());
+    }
+
+    KnownIndexers jobs() {
+        return jobs;
+    }
+
+    TriggerParser parser() {
+        return parser;
+    }
+
+    /** One subscription for each Redis server. */
+    List<RedisTriggerVerticle> subscriptions() {
+        return subscriptions;
+    }
+}

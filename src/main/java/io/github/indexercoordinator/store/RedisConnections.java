@@ -1,0 +1,205 @@
+package io.github.indexercoordinator.store;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.config.RedisSettings;
+import io.github.indexercoordinator.event.redis.EventNames;
+import io.github.indexercoordinator.link.HealthCheck;
+import io.github.indexercoordinator.link.LinkFailure;
+import io.github.indexercoordinator.link.LinkListener;
+import io.github.indexercoordinator.link.LinkPair;
+import io.github.indexercoordinator.link.RedisLink;
+import io.github.indexercoordinator.link.RedisServer;
+import io.github.indexercoordinator.link.SentinelGroup;
+import io.github.indexercoordinator.link.ServerRun;
+import io.github.indexercoordinator.lock.LockStore;
+import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.lock.redis.RedisKeys;
+import io.github.indexercoordinator.lock.redis.RedisLockStore;
+import io.github.indexercoordinator.migration.Format1Redis;
+import io.github.indexercoordinator.migration.MigratingStore;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The connections to Redis: to no server, to one, or to several with Redlock. A Sentinel group or a cluster counts as
+ * one server. Thread-safe.
+ */
+public final class RedisConnections {
+    private final Vertx vertx;
+    private final Configuration configuration;
+    private final Addresses addresses;
+    private final StoreHealth health;
+    private final List<Server> servers = new ArrayList<>();
+
+    /** @param reads the connection for everything except lock writes */
+    private record Server(LockStores.Member lockStore, RedisLink reads, ServerRun process) {
+        String name() {
+            return lockStore.name();
+        }
+    }
+
+    /** Starts to connect. Reads and lock writes share a connection if their roles are equal. */
+    RedisConnections(Vertx vertx, Configuration configuration, String writeRole, String readRole, StoreHealth health) {
+        this.vertx = vertx;
+        this.configuration = configuration;
+        this.addresses = new Addresses(configuration);
+        this.health = health;
+        List<RedisServer> forWrites = addresses.everyRedis(writeRole);
+        List<RedisServer> forReads = addresses.everyRedis(readRole);
+        for (int i = 0; i < forWrites.size(); i++) {
+            String name = RedisLockStore.NAME + (forWrites.size() == 1 ? "" : "-" + (i + 1));
+            Optional<RedisServer> separateReads =
+                    readRole.equals(writeRole) ? Optional.empty() : Optional.of(forReads.get(i));
+            servers.add(connect(name, forWrites.get(i), separateReads));
+        }
+    }
+
+    private Server connect(String name, RedisServer forWrites, Optional<RedisServer> separateReads) {
+        RedisSettings settings = configuration.redis();
+        ServerRun process = new ServerRun(
+                addresses.redlock() || settings.waitAfterStart(), eventNames().stream() + ":durable-since");
+        LinkPair listeners = new LinkPair(health.of(name));
+        HealthCheck<RedisLink.Scripts> writable = RedisLockStore.writeCheck(configuration.lockKeys());
+        RedisLink writes = link(
+                forWrites,
+                listeners.writes(),
+                process,
+                separateReads.isPresent() ? writable : writable.onlyAfterFailures());
+        HealthCheck<RedisLink.Scripts> readable =
+                writable.forReader(writes::isUp, () -> writable.routine().apply(writes::run));
+        RedisLink reads = separateReads
+                .map(server -> link(server, listeners.reads(), process, readable))
+                .orElse(writes);
+
+        LockStore store = new MigratingStore(
+                new RedisLockStore(
+                        name,
+                        writes,
+                        reads,
+                        keys(),
+                        () -> process.sinceDataLoss().orElse(LockStore.FOREVER)),
+                new Format1Redis(vertx, reads, keys()),
+                configuration.triggers().remember());
+        boolean required = settings.required() && !addresses.redlock();
+        return new Server(new LockStores.Member(store, required, settings.commandTimeout()), reads, process);
+    }
+
+    private RedisLink link(
+            RedisServer server, LinkListener listener, ServerRun process, HealthCheck<RedisLink.Scripts> check) {
+        return new RedisLink(vertx, server, new SecureRandom(), listener, process, check);
+    }
+
+    /** The names of the event channels and streams. */
+    public static EventNames eventNames(Configuration configuration) {
+        return new EventNames(
+                configuration.namespace() + configuration.events().channel(),
+                configuration.namespace() + configuration.history().stream());
+    }
+
+    /** The names of the event channels and streams on these servers. */
+    public EventNames eventNames() {
+        return eventNames(configuration);
+    }
+
+    /** The names of the locks and ledgers on these servers. */
+    public RedisKeys keys() {
+        EventNames events = eventNames();
+        return new RedisKeys(
+                configuration.lockKeys(),
+                events.channelPrefix(),
+                events.stream(),
+                events.locks(),
+                configuration.history().maxLength(),
+                configuration.history().keep());
+    }
+
+    List<LockStores.Member> lockStores() {
+        return servers.stream().map(Server::lockStore).toList();
+    }
+
+    /** The read connection of each server, in the configured order. */
+    public List<RedisLink> all() {
+        return servers.stream().map(Server::reads).toList();
+    }
+
+    /** The read connection of the first server that is up, or else of the first one. Empty without Redis. */
+    public Optional<RedisLink> any() {
+        List<RedisLink> all = all();
+        return all.stream()
+                .filter(RedisLink::isUp)
+                .findFirst()
+                .or(() -> all.stream().findFirst());
+    }
+
+    /** Whether at least one server is configured and not known to be down. */
+    public boolean responds() {
+        return servers.stream().anyMatch(server -> !health.silent(server.name()));
+    }
+
+    /** Completes when a server responds. Fails if the first attempt to connect has failed for all of them. */
+    public Future<Void> connected() {
+        return StoreConnections.onCallersContext(vertx, Future.any(firstAttempts()));
+    }
+
+    /**
+     * Waits for the first attempt to connect to each server. A server that is down is no error.
+     *
+     * @return fails with a {@link ConfigurationException} if the servers cannot work as configured
+     */
+    public Future<Void> checkSetup() {
+        List<Future<Void>> attempts = firstAttempts();
+        return StoreConnections.onCallersContext(vertx, Future.join(attempts)).transform(ended -> {
+            List<String> faults = new ArrayList<>();
+            for (Future<Void> attempt : attempts) {
+                if (attempt.cause() instanceof LinkFailure failure && isSetupFault(failure)) {
+                    faults.add("redis: " + failure.getMessage());
+                }
+            }
+            if (addresses.redlock()) {
+                faults.addAll(duplicateServers());
+            }
+            return faults.isEmpty()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(new ConfigurationException(faults));
+        });
+    }
+
+    private List<Future<Void>> firstAttempts() {
+        return servers.stream().map(server -> health.firstOf(server.name())).toList();
+    }
+
+    private boolean isSetupFault(LinkFailure failure) {
+        return failure.unfit() || (addresses.redlock() && failure.code().equals("READONLY"));
+    }
+
+    /** A server that is listed under two addresses would have two votes. */
+    private List<String> duplicateServers() {
+        List<String> faults = new ArrayList<>();
+        Map<String, String> namesById = new HashMap<>();
+        for (Server server : servers) {
+            String id = server.process().id();
+            String other = id.isEmpty() ? null : namesById.put(id, server.name());
+            if (other != null) {
+                faults.add("redis.uris: %s and %s are the same server; topology redlock requires independent servers"
+                        .formatted(other, server.name()));
+            }
+        }
+        return faults;
+    }
+
+    /** How long the primary must be down before a failover. Empty without Sentinel, or if no sentinel responds. */
+    public Future<Optional<Duration>> failoverDelay() {
+        return !servers.isEmpty() && addresses.anyRedis("cli") instanceof SentinelGroup group
+                ? group.patience(vertx).map(Optional::of).otherwise(Optional.empty())
+                : Future.succeededFuture(Optional.empty());
+    }
+}

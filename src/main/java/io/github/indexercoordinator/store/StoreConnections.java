@@ -1,0 +1,225 @@
+package io.github.indexercoordinator.store;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.MysqlSettings;
+import io.github.indexercoordinator.config.RedisSettings.Topology;
+import io.github.indexercoordinator.link.DatabaseSessions;
+import io.github.indexercoordinator.link.MysqlAddress;
+import io.github.indexercoordinator.link.MysqlSessions;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStore;
+import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.lock.memory.MemoryLockStore;
+import io.github.indexercoordinator.lock.mysql.DatabaseTaggingStore;
+import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
+import io.github.indexercoordinator.lock.mysql.MysqlNames;
+import io.github.indexercoordinator.migration.Format1Mysql;
+import io.github.indexercoordinator.migration.MigratingStore;
+import io.github.indexercoordinator.records.MemoryRecordStore;
+import io.github.indexercoordinator.records.MysqlRecordStore;
+import io.github.indexercoordinator.records.RecordStore;
+import io.github.indexercoordinator.records.RedisRecordStore;
+import io.github.indexercoordinator.records.SharedRecords;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The connections of one process to its lock stores: Redis, MySQL or both. Without either, locks are kept in memory.
+ * Connecting starts at construction, and a lost connection is reopened until {@link #close}. Thread-safe.
+ */
+public final class StoreConnections {
+    private final Vertx vertx;
+    private final Configuration configuration;
+    private final Addresses addresses;
+    private final StoreHealth health;
+    private final RedisConnections redis;
+    private final Optional<MysqlLockStore> mysql;
+    private final LockStores locks;
+    private final SharedRecords records;
+
+    /** A role is part of the client name under which the servers list a connection. */
+    private StoreConnections(
+            Vertx vertx,
+            Configuration configuration,
+            BootClock clock,
+            String role,
+            String redisReadRole,
+            StoreHealth health) {
+        this.vertx = vertx;
+        this.configuration = configuration;
+        this.addresses = new Addresses(configuration);
+        this.health = health;
+        redis = new RedisConnections(vertx, configuration, role, redisReadRole, health);
+        mysql = configuration.mysql().map(settings -> connectMysql(settings, role));
+        locks = lockStores(clock);
+        records = new SharedRecords(recordStores(clock), locks.quorum());
+    }
+
+    /** Connects a node. Lock writes get their own Redis connection, so that reads cannot delay a heartbeat. */
+    public static StoreConnections ofNode(
+            Vertx vertx, Configuration configuration, BootClock clock, StoreHealth health) {
+        return new StoreConnections(vertx, configuration, clock, "locks", "looks", health);
+    }
+
+    /** Connects a command, with one connection to each Redis server. */
+    public static StoreConnections ofCommand(Vertx vertx, Configuration configuration, BootClock clock) {
+        StoreHealth health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
+        return new StoreConnections(vertx, configuration, clock, "cli", "cli", health);
+    }
+
+    /** Whether the configuration names a lock store that other processes can reach. */
+    public static boolean shared(Configuration configuration) {
+        return configuration.redis().topology() != Topology.NONE
+                || configuration.mysql().isPresent();
+    }
+
+    private MysqlLockStore connectMysql(MysqlSettings settings, String role) {
+        MysqlAddress address = addresses.mysql(settings, role);
+        MysqlNames names = new MysqlNames(
+                address.database(),
+                configuration.lockKeys(),
+                settings.getLock(),
+                settings.lockName(),
+                settings.table());
+        return new MysqlLockStore(vertx, address, names, new SecureRandom(), health.of(MysqlLockStore.NAME));
+    }
+
+    private LockStores lockStores(BootClock clock) {
+        List<LockStores.Member> members = new ArrayList<>(redis.lockStores());
+        if (addresses.redlock()) {
+            return new LockStores(members, members.size() / 2 + 1);
+        }
+        mysql.map(this::mysqlMember).ifPresent(members::add);
+        if (members.isEmpty()) {
+            members.add(new LockStores.Member(memoryStore(clock), true, Duration.ZERO));
+            health.responds(MemoryLockStore.NAME);
+        }
+        return new LockStores(members);
+    }
+
+    /** The migration must see a restored ledger as it is stored, or it would import the old columns again. */
+    private LockStores.Member mysqlMember(MysqlLockStore store) {
+        MysqlSettings settings = configuration.mysql().orElseThrow();
+        LockStore migrating = new MigratingStore(
+                store,
+                new Format1Mysql(store.link(), settings.table(), configuration.lockKeys()),
+                configuration.triggers().remember());
+        LockStore tagging =
+                new DatabaseTaggingStore(migrating, store.link().address().database());
+        return new LockStores.Member(tagging, settings.required(), settings.commandTimeout());
+    }
+
+    /** The store's time follows the boot clock, because the wall clock can jump. */
+    private static MemoryLockStore memoryStore(BootClock clock) {
+        long start = System.currentTimeMillis() * 1000 - clock.now().toNanos() / 1000;
+        return new MemoryLockStore(() -> start + clock.now().toNanos() / 1000);
+    }
+
+    /** Records use the read connections, so that they never delay a node's lease heartbeats. */
+    private List<RecordStore> recordStores(BootClock clock) {
+        List<RecordStore> stores = new ArrayList<>();
+        redis.all().forEach(link -> stores.add(new RedisRecordStore(link, redis.eventNames().stream())));
+        if (mysql.isPresent() && !addresses.redlock()) {
+            String table = configuration.mysql().orElseThrow().table();
+            stores.add(new MysqlRecordStore(
+                    mysql.get().link(), () -> health.silence(MysqlLockStore.NAME), table, configuration.lockKeys()));
+        }
+        return stores.isEmpty()
+                ? List.of(new MemoryRecordStore(() -> clock.now().toNanos() / 1000))
+                : stores;
+    }
+
+    /** The lock stores, Redis before MySQL. */
+    public LockStores locks() {
+        return locks;
+    }
+
+    /** Reads, pauses and revokes locks. */
+    public LockOperations operations() {
+        return new LockOperations(locks);
+    }
+
+    /** Fleet-wide state that belongs to no job, kept on the same servers as the locks. */
+    public SharedRecords records() {
+        return records;
+    }
+
+    /** Which stores are up. */
+    public StoreHealth health() {
+        return health;
+    }
+
+    /** The Redis servers, of which there may be none. */
+    public RedisConnections redis() {
+        return redis;
+    }
+
+    /** The connection to MySQL, if one is configured. With Redlock, it holds no locks. */
+    public Optional<MysqlLockStore> mysql() {
+        return mysql;
+    }
+
+    /** Finds and kills the MySQL sessions that a killed command leaves behind. Empty without MySQL. */
+    public Optional<DatabaseSessions> sessions(BootClock clock) {
+        return mysql.map(store -> new MysqlSessions(vertx, store.link(), clock, magentoUser()));
+    }
+
+    /** Whether Magento logs in to MySQL as our user, who can then see and kill its sessions without further grants. */
+    public boolean sharesMysqlUserWithMagento() {
+        return mysql.filter(store -> store.link().address().user().equals(magentoUser()))
+                .isPresent();
+    }
+
+    private String magentoUser() {
+        return configuration.magento().map(MagentoSettings::databaseUser).orElse("");
+    }
+
+    /**
+     * Waits for the first attempt to connect to each store. An earlier request could time out while the JVM still loads
+     * the client's classes.
+     *
+     * @return fails if every store is down, or as {@link RedisConnections#checkSetup} does
+     */
+    public Future<Void> connected() {
+        List<Future<Void>> attempts = firstAttempts();
+        return onCallersContext(vertx, Future.join(attempts))
+                .transform(ended -> redis.checkSetup())
+                .compose(checked -> attempts.stream().anyMatch(Future::succeeded)
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(connectionErrors()));
+    }
+
+    /** The result of the first attempt to connect, for each lock store. */
+    public List<Future<Void>> firstAttempts() {
+        return locks.members().stream()
+                .map(member -> health.firstOf(member.name()))
+                .toList();
+    }
+
+    private String connectionErrors() {
+        return locks.members().stream()
+                .flatMap(member -> health.silence(member.name()).stream())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** A client that the caller created on a connection's context would be closed together with that connection. */
+    static Future<Void> onCallersContext(Vertx vertx, Future<?> attempts) {
+        return Future.fromCompletionStage(attempts.toCompletionStage(), vertx.getOrCreateContext())
+                .mapEmpty();
+    }
+
+    /** Closes the connections. Never fails. */
+    public Future<Void> close() {
+        return locks.close();
+    }
+}
