@@ -4,12 +4,12 @@ import io.github.indexercoordinator.cli.ObservedRun.Origin;
 import io.github.indexercoordinator.cli.ObservedRun.Stage;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
-import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,8 +39,8 @@ record TriggerState(
         Ledger ledger = status.ledger();
         RunInfo info = ledger.last().info();
         long oldest = status.clock() - remember.toMillis() * 1000;
-        Optional<Long> wanted =
-                Optional.ofNullable(ledger.ids().get(Ask.key(triggerId))).filter(fence -> fence > oldest);
+        Optional<Long> wanted = Optional.ofNullable(ledger.ids().get(TriggerRequest.key(triggerId)))
+                .filter(fence -> fence > oldest);
         boolean retryPending = Retry.outstanding(ledger).isPresent();
         ObservedRun last = new ObservedRun(
                 ledger.fence(),

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.followup;
 
-import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.Dependents;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,6 +25,6 @@ final class AfterRule {
 
     /** Hashes the job's name, which may be longer than a trigger id. */
     private static String id(FollowUp followUp) {
-        return "after-" + Ask.key(followUp.cause() + "@" + followUp.position());
+        return "after-" + TriggerRequest.key(followUp.cause() + "@" + followUp.position());
     }
 }

@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.followup;
 
 import io.github.indexercoordinator.config.Schedule;
-import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerField;
 import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 
@@ -25,7 +25,8 @@ record CatchUpBaseline(String schedule, int pauseNumber, Instant since) {
 
     /** This baseline if it still applies, otherwise one that starts with the new schedule or the resume. */
     CatchUpBaseline updatedFor(Schedule current, Pause pause, Instant now) {
-        String hash = Ask.key(current.expression() + " " + current.zone().normalized());
+        String hash =
+                TriggerRequest.key(current.expression() + " " + current.zone().normalized());
         if (!hash.equals(schedule)) {
             return new CatchUpBaseline(hash, pause.number(), now);
         }

@@ -2,10 +2,10 @@ package io.github.indexercoordinator.followup;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Schedule;
-import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class CatchUpRule {
                 .filter(slot -> !slot.isAfter(now.minus(GRACE)) && !slot.isBefore(now.minus(window)))
                 .filter(slot -> slot.isAfter(baseline(ledger, now).since()))
                 .filter(slot -> slot.toEpochMilli() * 1000 > ledger.pause().until())
-                .filter(slot -> !ledger.ids().containsKey(Ask.key(SLOT.id(slot))))
+                .filter(slot -> !ledger.ids().containsKey(TriggerRequest.key(SLOT.id(slot))))
                 .filter(slot -> FollowUp.catchUpOf(slot).neededIn(ledger))
                 .map(slot -> Trigger.followingUp(job.name(), SLOT.id(slot), FollowUp.catchUpOf(slot)));
     }

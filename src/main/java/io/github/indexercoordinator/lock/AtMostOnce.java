@@ -58,10 +58,10 @@ public final class AtMostOnce {
      *
      * @param token the caller's; a run with this token has not started yet
      */
-    static Optional<Ledger> abandonExpired(Ledger ledger, Decision.Sight sight, String token) {
+    static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
         return unsettledMark(ledger)
-                .filter(mark -> !sight.indexerTaken() && !mark.value().equals(token))
-                .map(mark -> abandon(ledger, mark, sight.clock() / 1000));
+                .filter(mark -> !locks.jobTaken() && !mark.value().equals(token))
+                .map(mark -> abandon(ledger, mark, locks.clock() / 1000));
     }
 
     private static Ledger abandon(Ledger ledger, Tagged<String> mark, long now) {

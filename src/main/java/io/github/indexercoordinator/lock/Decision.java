@@ -11,47 +11,39 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rule: may these triggers become a run now? It exists once, as a pure function of what all stores remember together; nodes,
- * commands and the simulation call it.
+ * Decides whether a job's triggers start a run now. It is a pure function of the ledger and the locks, and the only
+ * place with this rule: nodes, commands and the simulation all call it.
+ *
+ * <p>Each trigger <em>wants</em> a fencing token. Any completed run with that token or a larger one settles it.
  */
 public final class Decision {
-    /** After so many runs in a row that ended with their node, nobody repeats them. */
+    /** A run is not repeated after this many consecutive attempts have died with their node. */
     static final int MOST_DEATHS = 3;
 
     private Decision() {}
 
-    /** What a trigger, or a look without one, has come to. */
+    /** The decision for a trigger, or for a whole race. */
     public enum Kind {
-        /** A run may begin. */
+        /** A run starts now. */
         GRANTED,
-        /** The run under way is answer enough. */
+        /** The run in progress covers the trigger. */
         COVERED,
-        /** A run is owed, and somebody is in its way. */
+        /** A run is pending, but a lock is held. */
         WAITS,
-        /** Nothing is owed: the trigger has had its run. */
+        /** No run is pending, and a completed run has covered the trigger. */
         SETTLED,
-        /** Somebody has paused the indexer; what is owed stays owed. */
+        /** The job is paused. A run that is already pending stays pending. */
         PAUSED,
         /** The run is not repeated: it has died with too many nodes, or it may start {@link AtMostOnce}. */
         GIVEN_UP
     }
 
     /**
-     * What the stores showed.
+     * The settings that affect a decision.
      *
-     * @param indexerTaken whether somebody else holds the indexer's own lock, in any store, or a run of this node is not yet released
-     * @param groupTaken whether somebody else holds the lock of one of its groups
-     * @param clock the latest of the stores' clocks, µs since 1970
-     * @param asked when they were asked, by the boot clock
-     */
-    public record Sight(boolean indexerTaken, boolean groupTaken, long clock, Duration asked) {}
-
-    /**
-     * What does not change.
-     *
-     * @param node this node's name, for people
-     * @param queue whether a trigger wants a run that begins after it, and not just one that ends after it
-     * @param remember for how long a trigger id is known
+     * @param node this node's name, which is recorded with a run
+     * @param queue whether a trigger needs a run that starts after it, instead of one that ends after it
+     * @param remember how long a trigger id counts as a duplicate
      * @param atMostOnce whether runs that this node starts are never repeated
      */
     public record Terms(String node, boolean queue, Duration remember, boolean atMostOnce) {
@@ -61,15 +53,15 @@ public final class Decision {
     }
 
     /**
-     * The decision.
+     * A decision and its effect.
      *
-     * @param ledger what is to be remembered from now on
-     * @param news whether enough stores must remember it before the answer counts
-     * @param asks what each trigger has come to, in their order; empty if they must be decided again
+     * @param ledger the job's ledger after the decision
+     * @param mustBeStored whether the decision counts only once enough stores have that ledger
+     * @param perTrigger the decision for each trigger, in order; empty if they must be decided again
      */
-    public record Answer(Kind kind, Ledger ledger, boolean news, List<Kind> asks) {
+    public record Answer(Kind kind, Ledger ledger, boolean mustBeStored, List<Kind> perTrigger) {
         public Answer {
-            asks = List.copyOf(asks);
+            perTrigger = List.copyOf(perTrigger);
         }
 
         boolean granted() {
@@ -78,57 +70,59 @@ public final class Decision {
     }
 
     /**
-     * Decides.
+     * The rule for a job.
      *
-     * @param ledger what this node and all stores that responded remember, joined
-     * @param asks triggers; none: is a run owed?
-     * @param token of this attempt; a run that has it is our own, whose beginning was not confirmed
+     * @param ledger the merged ledgers of this node's memory and of all stores that responded
+     * @param triggers the triggers. With none, only a pending run can start.
+     * @param token the caller's owner token. A stored run with this token is the caller's own unconfirmed grant.
      */
-    public static Answer decide(Ledger ledger, List<Ask> asks, Sight sight, Terms terms, String token) {
-        Optional<Ledger> abandoned = AtMostOnce.abandonExpired(ledger, sight, token);
+    public static Answer decide(
+            Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
+        Optional<Ledger> abandoned = AtMostOnce.abandonExpired(ledger, locks, token);
         if (abandoned.isPresent()) {
             return new Answer(Kind.GIVEN_UP, abandoned.get(), true, List.of());
         }
-        Answer answer = decideTriggers(ledger, asks, sight, terms, token);
+        Answer answer = decideTriggers(ledger, triggers, locks, terms, token);
         // With Redlock, the lock's holder may be running the trigger of our partial grant, so that mark must stay.
-        if (!terms.atMostOnce() || sight.indexerTaken()) {
+        if (!terms.atMostOnce() || locks.jobTaken()) {
             return answer;
         }
         Ledger next = answer.granted() ? AtMostOnce.mark(answer.ledger()) : AtMostOnce.withdraw(answer.ledger(), token);
-        return new Answer(answer.kind(), next, answer.news(), answer.asks());
+        return new Answer(answer.kind(), next, answer.mustBeStored(), answer.perTrigger());
     }
 
-    private static Answer decideTriggers(Ledger ledger, List<Ask> asks, Sight sight, Terms terms, String token) {
-        boolean running = sight.indexerTaken() && unfinished(ledger);
+    private static Answer decideTriggers(
+            Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
+        boolean running = locks.jobTaken() && unfinished(ledger);
         boolean pending = ledger.wanted() > ledger.fence();
         long need = ledger.wanted();
         List<Long> wants = new ArrayList<>();
         Map<String, Long> ids = new HashMap<>();
         Ledger.Request newest = ledger.next();
         Optional<Ledger.Request> unsettled = Optional.empty();
-        for (Ask ask : asks) {
-            long want = want(ledger, ask, running, sight, terms);
+        for (TriggerRequest trigger : triggers) {
+            long want = want(ledger, trigger, running, locks, terms);
             // A retry keeps the id of the failed run's trigger, and is not a duplicate of it.
-            if (ask.id().isPresent()
+            if (trigger.id().isPresent()
                     && want > 0
-                    && ask.followUp().filter(FollowUp::isRetry).isEmpty()) {
-                String key = Ask.key(ask.id().get());
-                want = known(ledger, ids, key, sight.clock(), terms).orElse(want);
+                    && trigger.followUp().filter(FollowUp::isRetry).isEmpty()) {
+                String key = TriggerRequest.key(trigger.id().get());
+                want = known(ledger, ids, key, locks.clock(), terms).orElse(want);
                 ids.put(key, want);
             }
-            newest = want > need && !pending ? ask.request(sight.clock()) : newest;
-            unsettled = want > ledger.settled() ? Optional.of(ask.request(sight.clock())) : unsettled;
+            newest = want > need && !pending ? trigger.request(locks.clock()) : newest;
+            unsettled = want > ledger.settled() ? Optional.of(trigger.request(locks.clock())) : unsettled;
             need = Math.max(need, want);
             wants.add(want);
         }
-        Ledger informed = acceptFollowUps(ledger, asks).knowing(ids);
-        Kind kind = kind(informed, need, running, sight, token);
+        Ledger informed = acceptFollowUps(ledger, triggers).knowing(ids);
+        Kind kind = kind(informed, need, running, locks, token);
         Ledger next =
                 switch (kind) {
                     case SETTLED, PAUSED -> ledger;
                     case COVERED, WAITS -> informed.wanting(need, newest);
-                    case GIVEN_UP -> ledger.givenUp(sight.clock() / 1000);
-                    case GRANTED -> informed.begun(run(informed, unsettled, need, sight.clock(), terms, token));
+                    case GIVEN_UP -> ledger.givenUp(locks.clock() / 1000);
+                    case GRANTED -> informed.begun(run(informed, unsettled, need, locks.clock(), terms, token));
                 };
         return new Answer(
                 kind,
@@ -141,25 +135,25 @@ public final class Decision {
      * The rule for {@code exec}, a run that wants nothing and settles nothing: free locks are enough, paused or not. One that has begun under
      * this token goes on: its beginning was not confirmed, or another process has begun it.
      */
-    public static Answer exec(Ledger ledger, Sight sight, RunInfo info, String token) {
-        if (sight.indexerTaken() || sight.groupTaken()) {
+    public static Answer exec(Ledger ledger, LockObservation locks, RunInfo info, String token) {
+        if (locks.jobTaken() || locks.groupTaken()) {
             return new Answer(Kind.WAITS, ledger, false, List.of());
         }
         if (begun(ledger, token)) {
             return new Answer(Kind.GRANTED, ledger, true, List.of());
         }
         // This replaces the last run, whose failure must be recorded first.
-        Ledger before = AtMostOnce.abandonExpired(ledger, sight, token).orElse(ledger);
-        long fence = Math.max(sight.clock(), before.fence() + 1);
+        Ledger before = AtMostOnce.abandonExpired(ledger, locks, token).orElse(ledger);
+        long fence = Math.max(locks.clock(), before.fence() + 1);
         LastRun run = new LastRun(
                 fence, token, before.last().tries(), info.after(before.last().info()));
         return new Answer(Kind.GRANTED, before.held(run), true, List.of());
     }
 
     /** The rule for a program whose node was restarted: it keeps the locks unless somebody else has had them since. */
-    public static Answer resume(Ledger ledger, Sight sight, String token) {
+    public static Answer resume(Ledger ledger, LockObservation locks, String token) {
         return begun(ledger, token)
-                ? exec(ledger, sight, ledger.last().info(), token)
+                ? exec(ledger, locks, ledger.last().info(), token)
                 : new Answer(Kind.WAITS, ledger, false, List.of());
     }
 
@@ -167,28 +161,29 @@ public final class Decision {
         return ledger.last().token().equals(token) && ledger.last().info().endedAt() == 0;
     }
 
-    private static Ledger acceptFollowUps(Ledger ledger, List<Ask> asks) {
+    private static Ledger acceptFollowUps(Ledger ledger, List<TriggerRequest> triggers) {
         Ledger accepted = ledger;
-        for (Ask ask : asks) {
-            if (ask.followUp().isPresent() && ask.followUp().get().neededIn(ledger)) {
-                accepted = ask.followUp().get().acceptIn(accepted);
+        for (TriggerRequest trigger : triggers) {
+            if (trigger.followUp().isPresent() && trigger.followUp().get().neededIn(ledger)) {
+                accepted = trigger.followUp().get().acceptIn(accepted);
             }
         }
         return accepted;
     }
 
     /** The fence of a completed run that would do for a trigger. */
-    private static long want(Ledger ledger, Ask ask, boolean running, Sight sight, Terms terms) {
-        if (ask.followUp().isPresent()) {
-            return ask.followUp().get().neededIn(ledger) ? nextRunAfter(sight.clock(), ledger) : 0;
+    private static long want(
+            Ledger ledger, TriggerRequest trigger, boolean running, LockObservation locks, Terms terms) {
+        if (trigger.followUp().isPresent()) {
+            return trigger.followUp().get().neededIn(ledger) ? nextRunAfter(locks.clock(), ledger) : 0;
         }
-        long heard = sight.clock() - micros(sight.asked().minus(ask.heardAt()));
+        long received = locks.clock() - micros(locks.readAt().minus(trigger.receivedAt()));
         long fence = ledger.fence();
-        if ((heard <= fence && fence <= sight.clock()) || (running && !terms.queue())) {
+        if ((received <= fence && fence <= locks.clock()) || (running && !terms.queue())) {
             return fence; // the last run will do
         }
         // The arrival time is rounded up, and a fencing token in the future would cover triggers during its run.
-        return nextRunAfter(Math.min(heard, sight.clock()), ledger);
+        return nextRunAfter(Math.min(received, locks.clock()), ledger);
     }
 
     /**
@@ -205,14 +200,14 @@ public final class Decision {
                 .filter(want -> clock - want < micros(terms.remember()));
     }
 
-    private static Kind kind(Ledger ledger, long need, boolean running, Sight sight, String token) {
+    private static Kind kind(Ledger ledger, long need, boolean running, LockObservation locks, String token) {
         if (need <= ledger.settled()) {
             return Kind.SETTLED;
         }
-        if (ledger.pause().until() > sight.clock()) {
+        if (ledger.pause().until() > locks.clock()) {
             return Kind.PAUSED;
         }
-        if (sight.indexerTaken() || sight.groupTaken()) {
+        if (locks.jobTaken() || locks.groupTaken()) {
             return running && need <= ledger.fence() ? Kind.COVERED : Kind.WAITS;
         }
         boolean died = ledger.last().tries() >= MOST_DEATHS && need <= ledger.fence();

@@ -22,13 +22,14 @@ public final class Dependents {
                 : ledger.with(
                         FIELD,
                         fence,
-                        new JsonArray(dependents.stream().map(Ask::key).toList()));
+                        new JsonArray(
+                                dependents.stream().map(TriggerRequest::key).toList()));
     }
 
     /** The fencing token of the last successful run that this dependent must follow. */
     public static Optional<Long> lastSuccessFor(Ledger upstream, String dependent) {
         return upstream.get(FIELD)
-                .filter(success -> success.value().contains(Ask.key(dependent)))
+                .filter(success -> success.value().contains(TriggerRequest.key(dependent)))
                 .map(LedgerField.Tagged::fence);
     }
 }

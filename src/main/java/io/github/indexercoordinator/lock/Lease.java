@@ -3,8 +3,6 @@ package io.github.indexercoordinator.lock;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
-import io.github.indexercoordinator.lock.Race.Contest;
-import io.github.indexercoordinator.lock.Race.Grant;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.AsyncResult;
@@ -31,7 +29,7 @@ public final class Lease {
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final int SCATTER_US = 5_000;
 
-    private final Contest contest;
+    private final LockTerms contest;
     private final Grant grant;
     private final LockStores stores;
     private final Memory memory;
@@ -98,7 +96,7 @@ public final class Lease {
 
     /** Nothing happens before {@link #start}. */
     public Lease(
-            Contest contest,
+            LockTerms contest,
             Grant grant,
             LockStores stores,
             Memory memory,
@@ -244,7 +242,7 @@ public final class Lease {
         if (deadline != null) {
             deadline.cancel();
         }
-        deadline = timers.after(until().minus(contest.stopping()).minus(clock.now()), () -> {
+        deadline = timers.after(until().minus(contest.stopTime()).minus(clock.now()), () -> {
             loseIfDue();
             if (!lost && !over) {
                 watch(); // the clock reads in steps coarser than the timer
@@ -254,7 +252,7 @@ public final class Lease {
 
     private void loseIfDue() {
         Duration now = clock.now();
-        if (!lost && !over && now.compareTo(until().minus(contest.stopping())) >= 0) {
+        if (!lost && !over && now.compareTo(until().minus(contest.stopTime())) >= 0) {
             boolean silent = now.compareTo(until()) < 0 && parts.stream().anyMatch(part -> part.asking || part.silent);
             lose(silent ? Loss.STORES_SILENT : Loss.EXPIRED);
         }

@@ -127,7 +127,7 @@ public record LockStatus(
 
     /** Whether the run that a trigger id has asked for has completed. */
     public boolean done(String triggerId) {
-        Long want = ledger.ids().get(Ask.key(triggerId));
+        Long want = ledger.ids().get(TriggerRequest.key(triggerId));
         return want != null && want <= ledger.settled();
     }
 }

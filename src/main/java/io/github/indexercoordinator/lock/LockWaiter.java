@@ -2,7 +2,6 @@ package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Decision.Answer;
-import io.github.indexercoordinator.lock.Decision.Sight;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.vertx.core.Future;
@@ -50,17 +49,17 @@ public final class LockWaiter {
     }
 
     /** Decides as {@link Decision#exec} does, but waits while the lock is reserved for an older request. */
-    public Answer decide(Ledger ledger, Sight sight, RunInfo info, String token) {
-        waitingSince = Math.min(waitingSince, sight.clock());
-        Answer answer = Decision.exec(ledger, sight, info, token);
-        if (!answer.granted() || ledger.last().token().equals(token) || !reservedForOlder(ledger, sight.clock())) {
+    public Answer decide(Ledger ledger, LockObservation locks, RunInfo info, String token) {
+        waitingSince = Math.min(waitingSince, locks.clock());
+        Answer answer = Decision.exec(ledger, locks, info, token);
+        if (!answer.granted() || ledger.last().token().equals(token) || !reservedForOlder(ledger, locks.clock())) {
             yieldingSince = null;
             return answer;
         }
         if (yieldingSince == null) {
-            yieldingSince = sight.asked();
+            yieldingSince = locks.readAt();
         }
-        boolean yieldedEnough = sight.asked().minus(yieldingSince).compareTo(RESERVATION_TTL) >= 0;
+        boolean yieldedEnough = locks.readAt().minus(yieldingSince).compareTo(RESERVATION_TTL) >= 0;
         return yieldedEnough ? answer : new Answer(Decision.Kind.WAITS, ledger, /* news= */ false, List.of());
     }
 

@@ -15,7 +15,7 @@ import java.util.Set;
  * a retraction. Used from the job's context.
  */
 final class UnconfirmedGrant {
-    private final Race.Contest contest;
+    private final LockTerms contest;
     private final LastRun run;
     private final LastRun preceding;
     private final Timers timers;
@@ -24,7 +24,7 @@ final class UnconfirmedGrant {
 
     private boolean retracting;
 
-    UnconfirmedGrant(Race.Contest contest, LastRun run, LastRun preceding, Timers timers) {
+    UnconfirmedGrant(LockTerms contest, LastRun run, LastRun preceding, Timers timers) {
         this.contest = contest;
         this.run = run;
         this.preceding = preceding;
@@ -55,7 +55,7 @@ final class UnconfirmedGrant {
                 copy.text().equals(pending.get(store)) || ledger.last().token().equals(run.token());
         Ledger next = affected ? ledger.ended(run.neverBegan(preceding, clock / 1000), false) : ledger;
         Optional<Announcement> event =
-                store.announces() ? Optional.of(contest.announcing().neverBegan(run)) : Optional.empty();
+                store.announces() ? Optional.of(contest.announcer().neverBegan(run)) : Optional.empty();
         return Write.free(contest.names(), copy, next, run.token(), event);
     }
 

@@ -1,8 +1,7 @@
 /**
- * Who may run an indexer. Stores remember and compare, nothing else ({@link io.github.indexercoordinator.lock.LockStore}); what they
- * remember is a {@link io.github.indexercoordinator.lock.Ledger}; {@link io.github.indexercoordinator.lock.Decision} is the only rule;
- * {@link io.github.indexercoordinator.lock.Race} is the way from a trigger to an answer, and {@link
- * io.github.indexercoordinator.lock.Lease} keeps what was won. Start with the race.
+ * Decides who may run a job. A {@code LockStore} only reads and conditionally writes locks and a {@code Ledger}. {@code
+ * Decision} is the one rule, {@code Race} applies it to acquire the locks, and {@code Lease} renews and releases them.
+ * Start with {@code Race}.
  */
 @NullMarked
 package io.github.indexercoordinator.lock;

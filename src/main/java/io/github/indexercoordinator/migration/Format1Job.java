@@ -1,13 +1,13 @@
 package io.github.indexercoordinator.migration;
 
 import io.github.indexercoordinator.event.RunKind;
-import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.Ledger.Request;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -87,7 +87,7 @@ public record Format1Job(long counter, Run run, long pendingFence, Request pendi
 
     private static void remember(Map<String, Long> ids, Request request, long fence) {
         if (!request.trigger().isEmpty()) {
-            ids.put(Ask.key(request.trigger()), fence);
+            ids.put(TriggerRequest.key(request.trigger()), fence);
         }
     }
 }

@@ -8,16 +8,16 @@ import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStores.Member;
+import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.LockWaiter;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.Race;
-import io.github.indexercoordinator.lock.Race.Contest;
-import io.github.indexercoordinator.lock.Race.Grant;
-import io.github.indexercoordinator.lock.Race.Outcome;
+import io.github.indexercoordinator.lock.RaceOutcome;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -44,7 +44,7 @@ public final class Exec implements Lease.Listener {
     private final InstantSource wallClock;
     private final Workload workload;
     private final RunEvents events;
-    private final Contest contest;
+    private final LockTerms contest;
     private final LockWaiter waiter;
     private final Race race;
     private final Promise<Result> result = Promise.promise();
@@ -112,12 +112,12 @@ public final class Exec implements Lease.Listener {
         List<String> locks = order.target().locks();
         LockTarget.LeaseTerms terms = order.target().terms();
         events = new RunEvents(locks, terms.ttl(), new EventJson(order.info().node()), wallClock);
-        contest = new Contest(
+        contest = new LockTerms(
                 locks,
                 terms.ttl(),
                 terms.heartbeat(),
                 GuardTerm.stoppingTime(terms.killGrace()),
-                /* patient= */ true,
+                /* waitsForExternalLocks= */ true,
                 events);
         waiter = new LockWaiter(host.stores(), terms.ttl());
         Race.Rule rule = (ledger, asks, sight, token) -> order.resumes()
@@ -170,24 +170,22 @@ public final class Exec implements Lease.Listener {
         racing = true;
         race.run(List::of, () -> false).onSuccess(outcome -> {
             racing = false;
-            if (outcome instanceof Outcome.Granted granted) {
+            if (outcome instanceof RaceOutcome.Granted granted) {
                 begin(granted.grant());
             } else if (cancelled) {
                 giveUp(new Result.GivenUp());
-            } else if (outcome instanceof Outcome.Refused refused) {
+            } else if (outcome instanceof RaceOutcome.Refused refused) {
                 refused(refused);
-            } else if (outcome instanceof Outcome.Unanswered unanswered) {
-                unanswered(unanswered);
+            } else if (outcome instanceof RaceOutcome.Recovering) {
+                lastResponse = host.clock().now();
+                unanswered(Optional.of(race.recoveryReason()));
+            } else {
+                unanswered(Optional.empty());
             }
         });
     }
 
-    private void unanswered(Outcome.Unanswered outcome) {
-        Optional<String> reason = Optional.empty();
-        if (outcome.forgotten()) {
-            lastResponse = host.clock().now();
-            reason = Optional.of(race.recoveryReason());
-        }
+    private void unanswered(Optional<String> reason) {
         Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.silence())));
         if (left.isZero()) {
             giveUp(new Result.Unanswered(reason));
@@ -196,7 +194,7 @@ public final class Exec implements Lease.Listener {
         }
     }
 
-    private void refused(Outcome.Refused outcome) {
+    private void refused(RaceOutcome.Refused outcome) {
         lastResponse = host.clock().now();
         Duration left = timeUntil(deadline);
         if (waiter.yielding()) {

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives one {@link Indexer} its context, a worker, and its messages: triggers, events of other nodes, questions. Everything happens
+ * Gives one {@link JobWorker} its context, a worker, and its messages: triggers, events of other nodes, questions. Everything happens
  * there, one thing after the other.
  */
 public final class IndexerVerticle extends VerticleBase {
@@ -29,7 +29,7 @@ public final class IndexerVerticle extends VerticleBase {
     private final IndexerSettings settings;
     private final RunResources resources;
     private final Supplier<Duration> stopWait;
-    private @Nullable Indexer indexer;
+    private @Nullable JobWorker indexer;
 
     /** @param stopWait how long a running command may go on when the node stops */
     public IndexerVerticle(IndexerSettings settings, RunResources resources, Supplier<Duration> stopWait) {
@@ -57,21 +57,21 @@ public final class IndexerVerticle extends VerticleBase {
         return "indexer." + indexer + ".heard";
     }
 
-    /** Where an indexer answers any message with how it stands on this node, {@link Indexer#status()}. */
+    /** Where an indexer answers any message with how it stands on this node, {@link JobWorker#status()}. */
     public static String statusAddress(String indexer) {
         return "indexer." + indexer + ".status";
     }
 
     @Override
     public Future<?> start() {
-        Indexer made = new Indexer(
+        JobWorker made = new JobWorker(
                 settings, resources, new VertxTimers(vertx), task -> context.runOnContext(hop -> task.run()));
         indexer = made;
         EventBus bus = vertx.eventBus();
         bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> triggered(made, message));
         bus.localConsumer(statusAddress(settings.id()), question -> question.reply(made.status()));
-        bus.<JsonObject>localConsumer(heardAddress(settings.id()), event -> made.heard(event.body()));
-        bus.localConsumer(MISSED, gap -> made.missedEvents());
+        bus.<JsonObject>localConsumer(heardAddress(settings.id()), event -> made.onEvent(event.body()));
+        bus.localConsumer(MISSED, gap -> made.onReconnected());
         bus.localConsumer(STOP_NOW, now -> made.interrupt());
         made.start();
         return Future.succeededFuture();
@@ -102,7 +102,7 @@ public final class IndexerVerticle extends VerticleBase {
         return done.future();
     }
 
-    private static void triggered(Indexer indexer, Message<JsonObject> message) {
+    private static void triggered(JobWorker indexer, Message<JsonObject> message) {
         indexer.trigger(Trigger.of(message.body()), decision -> {
             if (message.replyAddress() != null) {
                 message.reply(decision);

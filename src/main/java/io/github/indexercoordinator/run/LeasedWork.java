@@ -5,13 +5,13 @@ import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.guard.UnprovenEndException;
+import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
+import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
-import io.github.indexercoordinator.lock.Race.Contest;
-import io.github.indexercoordinator.lock.Race.Grant;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class LeasedWork implements Lease.Listener {
     /** A stop is more urgent, because the lease may be lost. */
     private static final Duration SCAN_PATIENCE_BEFORE_STOP = Duration.ofMillis(500);
 
-    private final Contest contest;
+    private final LockTerms contest;
     private final String runId;
     private final Duration killGrace;
     private final WorkHost host;
@@ -58,7 +58,7 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /** @param owner is notified of renewals and of the loss of the lease */
-    LeasedWork(Contest contest, Grant grant, Memory memory, Duration killGrace, WorkHost host, Lease.Listener owner) {
+    LeasedWork(LockTerms contest, Grant grant, Memory memory, Duration killGrace, WorkHost host, Lease.Listener owner) {
         this.contest = contest;
         this.killGrace = killGrace;
         this.host = host;
@@ -125,7 +125,7 @@ final class LeasedWork implements Lease.Listener {
     private void exited(Ending ending) {
         killedChildren |= ending.killedChildren();
         mayHaveLeftStatements |= !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNALS;
-        if (!ending.byItself() && !stopping && remaining().compareTo(contest.stopping()) <= 0) {
+        if (!ending.byItself() && !stopping && remaining().compareTo(contest.stopTime()) <= 0) {
             lost(Lease.Loss.EXPIRED); // this process was paused, so the guard noticed first
         }
     }

@@ -4,12 +4,12 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.QueueReason;
-import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Decision.Answer;
-import io.github.indexercoordinator.lock.Decision.Sight;
 import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.Race;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -37,13 +37,14 @@ final class PlacementRule implements Race.Rule {
     }
 
     @Override
-    public Answer decide(Ledger ledger, List<Ask> asks, Sight sight, String token) {
-        Answer answer = Decision.decide(ledger, asks, sight, terms, token);
+    public Answer decide(Ledger ledger, List<TriggerRequest> asks, LockObservation locks, String token) {
+        Answer answer = Decision.decide(ledger, asks, locks, terms, token);
         obstacle = answer.kind() == Decision.Kind.GRANTED ? admit() : Optional.empty();
         if (obstacle.isEmpty()) {
             return answer;
         }
-        Sight blocked = new Sight(sight.indexerTaken(), /* groupTaken= */ true, sight.clock(), sight.asked());
+        LockObservation blocked =
+                new LockObservation(locks.jobTaken(), /* groupTaken= */ true, locks.clock(), locks.readAt());
         return Decision.decide(ledger, asks, blocked, terms, token);
     }
 

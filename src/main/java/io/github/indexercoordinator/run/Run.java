@@ -9,12 +9,12 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.NativeText;
+import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.Memory;
-import io.github.indexercoordinator.lock.Race.Contest;
-import io.github.indexercoordinator.lock.Race.Grant;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -70,7 +70,7 @@ final class Run implements Lease.Listener {
     Run(
             RunStart start,
             Grant grant,
-            Contest contest,
+            LockTerms contest,
             Memory memory,
             IndexerSettings settings,
             RunResources resources,

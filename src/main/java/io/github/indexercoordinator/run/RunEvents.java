@@ -10,8 +10,8 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
+import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.OwnerToken;
-import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Words what happens to an indexer as events. Immutable. */
-public final class RunEvents implements Race.Announcing {
+public final class RunEvents implements LockTerms.Announcer {
     private final String indexer;
     private final List<String> locks;
     private final Duration ttl;

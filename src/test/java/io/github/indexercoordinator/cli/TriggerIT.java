@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
-import io.github.indexercoordinator.lock.Ask;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -251,7 +251,7 @@ final class TriggerIT {
                                 .put("run", "web1:1:0123456789abcdef")
                                 .put("last", run)
                                 .put("settled", fence)
-                                .put("ids", new JsonObject().put(Ask.key(trigger), fence)));
+                                .put("ids", new JsonObject().put(TriggerRequest.key(trigger), fence)));
     }
 
     @CanIgnoreReturnValue

@@ -3,7 +3,7 @@ package io.github.indexercoordinator.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.indexercoordinator.lock.Ask;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -23,7 +23,7 @@ class IndexerRoutesTest {
             {"fence": 41, "run": "web2:7:fedcba9876543210", "settled": 41, "ids": {"%s": 41},
              "last": {"node": "web2", "trigger": "t 1", "source": "redis", "attempt": 1, "startedAt": 1796054700000,
                       "outcome": "timed-out", "endedAt": 1796054760000}}
-            """.formatted(Ask.key("t 1")));
+            """.formatted(TriggerRequest.key("t 1")));
 
     private TestNode node;
     private RawHttp http;

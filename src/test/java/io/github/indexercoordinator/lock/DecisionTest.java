@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
-import io.github.indexercoordinator.lock.Decision.Sight;
 import io.github.indexercoordinator.lock.Decision.Terms;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
@@ -22,8 +21,8 @@ final class DecisionTest {
     private static final Terms QUEUE = new Terms("web1", true, Duration.ofHours(12));
     private static final Terms SKIP = new Terms("web1", false, Duration.ofHours(12));
 
-    private static Ask ask(String id) {
-        return new Ask(Optional.of(id).filter(text -> !text.isEmpty()), "test", ASKED);
+    private static TriggerRequest ask(String id) {
+        return new TriggerRequest(Optional.of(id).filter(text -> !text.isEmpty()), "test", ASKED);
     }
 
     /** What a store shows {@code ago} seconds after a run began. */
@@ -37,8 +36,8 @@ final class DecisionTest {
         return running.ended(running.last().ended("succeeded", "", 0), true);
     }
 
-    private static Answer decide(Ledger ledger, boolean own, boolean other, Terms terms, Ask... asks) {
-        return Decision.decide(ledger, List.of(asks), new Sight(own, other, NOW, ASKED), terms, "mine");
+    private static Answer decide(Ledger ledger, boolean own, boolean other, Terms terms, TriggerRequest... asks) {
+        return Decision.decide(ledger, List.of(asks), new LockObservation(own, other, NOW, ASKED), terms, "mine");
     }
 
     @Test
@@ -91,14 +90,14 @@ final class DecisionTest {
     void triggerAfterAnInstantRunGetsItsOwnRunDespiteTheCoarseClock() {
         // Both triggers arrive within one step of the boot clock, which ticks before the second is decided.
         Duration nextTick = ASKED.plus(BootClock.STEP);
-        Ask first = new Ask(Optional.of("first"), "test", nextTick);
-        Ask second = new Ask(Optional.of("second"), "test", nextTick);
+        TriggerRequest first = new TriggerRequest(Optional.of("first"), "test", nextTick);
+        TriggerRequest second = new TriggerRequest(Optional.of("second"), "test", nextTick);
         Ledger done = completed(decide(Ledger.NONE, false, false, QUEUE, first).ledger());
 
-        Sight afterTick = new Sight(false, false, NOW + 10_000, nextTick);
+        LockObservation afterTick = new LockObservation(false, false, NOW + 10_000, nextTick);
         Answer answer = Decision.decide(done, List.of(second), afterTick, QUEUE, "next");
 
-        assertThat(answer.asks()).containsExactly(Kind.GRANTED);
+        assertThat(answer.perTrigger()).containsExactly(Kind.GRANTED);
         assertThat(done.fence()).isEqualTo(NOW);
     }
 
@@ -144,21 +143,22 @@ final class DecisionTest {
     }
 
     /** Heard after the run that was given up began. */
-    private static Ask later() {
-        return new Ask(Optional.empty(), "test", ASKED.plusSeconds(1));
+    private static TriggerRequest later() {
+        return new TriggerRequest(Optional.empty(), "test", ASKED.plusSeconds(1));
     }
 
     @Test
     void execNeedsFreeLocksAndNothingElse() {
         Ledger paused = Ledger.NONE.paused(new Pause(1, NOW + SECOND, "ops", "", 0));
-        Answer answer = Decision.exec(paused, new Sight(false, false, NOW, ASKED), RunInfo.exec("web1"), "mine");
+        Answer answer =
+                Decision.exec(paused, new LockObservation(false, false, NOW, ASKED), RunInfo.exec("web1"), "mine");
         assertEquals(Kind.GRANTED, answer.kind());
         assertTrue(!answer.ledger().owed());
     }
 
     @Test
     void execAnswersNoTriggerAndIsNotRepeated() {
-        Sight free = new Sight(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
+        LockObservation free = new LockObservation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
         Ledger held =
                 Decision.exec(Ledger.NONE, free, RunInfo.exec("web2"), "other").ledger();
         Answer first = decide(held, true, false, SKIP, ask("t"));
@@ -200,7 +200,7 @@ final class DecisionTest {
 
     @Test
     void resumeContinuesOnlyAnUnfinishedRunThatNothingHasFollowed() {
-        Sight free = new Sight(false, false, NOW, ASKED);
+        LockObservation free = new LockObservation(false, false, NOW, ASKED);
         Ledger held =
                 Decision.exec(Ledger.NONE, free, RunInfo.exec("web1"), "mine").ledger();
         assertThat(Decision.resume(held, free, "mine")).isEqualTo(new Answer(Kind.GRANTED, held, true, List.of()));
@@ -208,8 +208,8 @@ final class DecisionTest {
         Ledger ended = held.ended(held.last().over("succeeded", 1), false);
         assertThat(List.of(
                         Decision.resume(held, free, "other"),
-                        Decision.resume(held, new Sight(true, false, NOW, ASKED), "mine"),
-                        Decision.resume(held, new Sight(false, true, NOW, ASKED), "mine"),
+                        Decision.resume(held, new LockObservation(true, false, NOW, ASKED), "mine"),
+                        Decision.resume(held, new LockObservation(false, true, NOW, ASKED), "mine"),
                         Decision.resume(ended, free, "mine"),
                         Decision.resume(afterExec(held, RunInfo.exec("web2")), free, "mine"),
                         Decision.resume(Ledger.NONE, free, "mine")))
@@ -217,7 +217,7 @@ final class DecisionTest {
     }
 
     private static Ledger afterExec(Ledger ledger, RunInfo info) {
-        Ledger held = Decision.exec(ledger, new Sight(false, false, NOW + SECOND, ASKED), info, "exec")
+        Ledger held = Decision.exec(ledger, new LockObservation(false, false, NOW + SECOND, ASKED), info, "exec")
                 .ledger();
         return held.ended(held.last().over("succeeded", 2), false);
     }

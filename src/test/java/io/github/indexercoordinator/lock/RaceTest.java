@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.lock.LockStores.Member;
-import io.github.indexercoordinator.lock.Race.Grant;
-import io.github.indexercoordinator.lock.Race.Outcome;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
@@ -37,11 +35,11 @@ final class RaceTest {
     }
 
     /** One node's side of the indexer. */
-    private final class Node implements Race.Announcing, Lease.Listener {
+    private final class Node implements LockTerms.Announcer, Lease.Listener {
         final Memory memory = new Memory();
         final LockStores stores;
         final List<Lease.Loss> losses = new ArrayList<>();
-        final Race.Contest contest;
+        final LockTerms contest;
         final Race race;
         private int tokens;
 
@@ -51,7 +49,7 @@ final class RaceTest {
 
         /** @param quorum how many of the two stores are enough */
         Node(String name, int quorum, String lock) {
-            contest = new Race.Contest(List.of(lock), TTL, Duration.ofSeconds(10), Duration.ofSeconds(6), true, this);
+            contest = new LockTerms(List.of(lock), TTL, Duration.ofSeconds(10), Duration.ofSeconds(6), true, this);
             Duration timeout = Duration.ofSeconds(1);
             stores = new LockStores(
                     List.of(new Member(redis, false, timeout), new Member(mysql, false, timeout)), quorum);
@@ -67,16 +65,16 @@ final class RaceTest {
                     new Random(1));
         }
 
-        Future<Outcome> ask() {
-            Ask ask = new Ask(Optional.empty(), "test", time.now());
+        Future<RaceOutcome> ask() {
+            TriggerRequest ask = new TriggerRequest(Optional.empty(), "test", time.now());
             return race.run(() -> List.of(ask), () -> false);
         }
 
         @CanIgnoreReturnValue
         Grant granted() {
-            Future<Outcome> outcome = ask();
+            Future<RaceOutcome> outcome = ask();
             time.advance(Duration.ofSeconds(1));
-            return assertInstanceOf(Outcome.Granted.class, outcome.result()).grant();
+            return assertInstanceOf(RaceOutcome.Granted.class, outcome.result()).grant();
         }
 
         @CanIgnoreReturnValue
@@ -109,7 +107,7 @@ final class RaceTest {
     void unknownFieldsComeFromTheNewestStoredCopyAndNotFromMemory() {
         redis.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE, "quota", 1, "removed", true));
         mysql.remembers("price", new JsonObject(redis.ledger("price")));
-        assertInstanceOf(Outcome.Refused.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Refused.class, web1.ask().result());
         redis.remembers("price", JsonObject.of("pause", 2, "quota", 2));
 
         web1.granted();
@@ -125,7 +123,7 @@ final class RaceTest {
         mysql.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE));
         redis.remembers("price", JsonObject.of("pausedUntil", "garbage"));
 
-        assertInstanceOf(Outcome.Refused.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Refused.class, web1.ask().result());
 
         assertThat(new JsonObject(redis.ledger("price")).getLong("pausedUntil")).isEqualTo(Long.MAX_VALUE);
     }
@@ -140,7 +138,7 @@ final class RaceTest {
 
         assertThat(lease.release(ledger -> ledger, web1.neverBegan(grant.run())).succeeded())
                 .isTrue();
-        assertInstanceOf(Outcome.Unanswered.class, web2.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web2.ask().result());
 
         assertThat(redis.owner("price")).isEmpty();
         assertThat(redis.ledger("price")).isEqualTo("{\"format\":3}");
@@ -151,8 +149,8 @@ final class RaceTest {
         Grant grant = web1.granted();
         assertEquals(grant.run().token(), redis.owner("price"));
         assertEquals(grant.run().token(), mysql.owner("price"));
-        Outcome.Refused refused =
-                assertInstanceOf(Outcome.Refused.class, web2.ask().result());
+        RaceOutcome.Refused refused =
+                assertInstanceOf(RaceOutcome.Refused.class, web2.ask().result());
         assertEquals(Optional.of("web1"), refused.holder().flatMap(Holder::node));
     }
 
@@ -160,7 +158,7 @@ final class RaceTest {
     void whereAMajorityDecidesAServerThatHasBegunAnewHasNoVoteForOneTtl() {
         Node node = new Node("web3", 2, "price");
         mysql.age = TTL.minusSeconds(1);
-        assertInstanceOf(Outcome.Unanswered.class, node.ask().result());
+        assertInstanceOf(RaceOutcome.Recovering.class, node.ask().result());
         mysql.age = TTL;
         node.granted();
     }
@@ -197,7 +195,7 @@ final class RaceTest {
         web1.granted();
         redis.answersLost = true;
         mysql.answersLost = true;
-        assertInstanceOf(Outcome.Unanswered.class, web2.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web2.ask().result());
     }
 
     @Test
@@ -205,14 +203,14 @@ final class RaceTest {
         redis.announces = true;
         redis.answersLost = true;
         mysql.silent = true;
-        assertInstanceOf(Outcome.Unanswered.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
         assertEquals(List.of("lock-won"), redis.told);
         redis.answersLost = false;
         time.advance(TTL); // its lock has run out, and somebody else is faster
         web2.granted();
-        Future<Outcome> refused = web1.ask();
+        Future<RaceOutcome> refused = web1.ask();
         time.advance(Duration.ofSeconds(1));
-        assertInstanceOf(Outcome.Refused.class, refused.result());
+        assertInstanceOf(RaceOutcome.Refused.class, refused.result());
         assertEquals(List.of("lock-won", "lock-won", "released"), redis.told);
     }
 
@@ -225,13 +223,13 @@ final class RaceTest {
         redis.announces = true;
         redis.remembers("price", before);
         redis.answersLost = true;
-        assertInstanceOf(Outcome.Unanswered.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
         redis.answersLost = false;
         redis.forget();
         redis.remembers("price", before);
         var nobodyAsks = web1.race.run(List::of, () -> false);
         time.advance(Duration.ofSeconds(1));
-        assertInstanceOf(Outcome.Refused.class, nobodyAsks.result());
+        assertInstanceOf(RaceOutcome.Refused.class, nobodyAsks.result());
         JsonObject shown = new JsonObject(redis.ledger("price"));
         assertTrue(shown.getLong("fence") > 7);
         assertEquals(last, shown.getJsonObject("last"));
@@ -242,13 +240,13 @@ final class RaceTest {
         mysql.silent = true;
         redis.announces = true;
         redis.answersLost = true;
-        assertInstanceOf(Outcome.Unanswered.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
         LockStore.Write late = redis.writes.get(0);
         redis.answersLost = false;
         redis.forget(); // as if it had not arrived yet
-        Future<Outcome> nobodyAsks = web1.race.run(List::of, () -> false);
+        Future<RaceOutcome> nobodyAsks = web1.race.run(List::of, () -> false);
         time.advance(Duration.ofSeconds(1));
-        assertInstanceOf(Outcome.Refused.class, nobodyAsks.result());
+        assertInstanceOf(RaceOutcome.Refused.class, nobodyAsks.result());
         assertFalse(redis.write(late).result().applied());
     }
 
@@ -303,7 +301,7 @@ final class RaceTest {
                 .succeeded());
         redis.forget();
         mysql.forget();
-        assertInstanceOf(Outcome.Unanswered.class, node.ask().result(), "too early for a store to forget it");
+        assertInstanceOf(RaceOutcome.Recovering.class, node.ask().result(), "too early for a store to forget it");
         time.advance(LockStore.KEPT_OF_CHOSEN);
         node.granted();
     }
@@ -321,10 +319,12 @@ final class RaceTest {
         redis.silent = false;
         mysql.silent = false;
         time.advance(Duration.ofSeconds(1));
-        Future<Outcome> look = web2.race.run(List::of, () -> false);
+        Future<RaceOutcome> look = web2.race.run(List::of, () -> false);
         assertEquals(
                 Decision.Kind.SETTLED,
-                assertInstanceOf(Outcome.Refused.class, look.result()).answer().kind());
+                assertInstanceOf(RaceOutcome.Refused.class, look.result())
+                        .answer()
+                        .kind());
     }
 
     @Test
@@ -351,7 +351,7 @@ final class RaceTest {
         mysql.silent = true;
         redis.announces = true;
         redis.answersLost = true;
-        assertInstanceOf(Outcome.Unanswered.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
         String published = redis.owner("price");
         redis.answersLost = false;
         time.advance(Duration.ofSeconds(1));
@@ -365,7 +365,7 @@ final class RaceTest {
         redis.announces = true;
         mysql.announces = true;
         redis.answersLost = true;
-        assertInstanceOf(Outcome.Unanswered.class, node.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, node.ask().result());
         assertThat(node.race.giveUp().succeeded()).isTrue();
         redis.told.clear();
         redis.answersLost = false;
@@ -378,15 +378,16 @@ final class RaceTest {
         web1.granted();
         redis.forget();
         mysql.forget();
-        assertThat(assertInstanceOf(Outcome.Unanswered.class, web1.ask().result())
+        assertThat(assertInstanceOf(RaceOutcome.Recovering.class, web1.ask().result())
                         .queued())
                 .isPresent();
         assertThat(Copy.of(redis.ledger("price")).ledger().owed()).isTrue();
         assertInstanceOf(
-                Outcome.Unanswered.class, web1.race.run(List::of, () -> false).result());
-        time.advance(web1.race.recovery());
+                RaceOutcome.Recovering.class,
+                web1.race.run(List::of, () -> false).result());
+        time.advance(web1.race.recoveryTime());
         assertInstanceOf(
-                Outcome.Granted.class, web1.race.run(List::of, () -> false).result());
+                RaceOutcome.Granted.class, web1.race.run(List::of, () -> false).result());
     }
 
     @Test
@@ -395,12 +396,12 @@ final class RaceTest {
         redis.announces = true;
         redis.answersLost = true;
         time.advance(TTL);
-        assertInstanceOf(Outcome.Unanswered.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
         redis.answersLost = false;
         redis.forget();
         String holder = "web2:1:0123456789abcdef";
         redis.running("price", holder, Duration.ofSeconds(1), TTL);
-        assertInstanceOf(Outcome.Refused.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Refused.class, web1.ask().result());
         assertThat(Copy.of(redis.ledger("price")).ledger().last().token()).isEqualTo(holder);
     }
 }

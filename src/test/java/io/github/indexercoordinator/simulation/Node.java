@@ -22,8 +22,8 @@ import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.run.Exec;
-import io.github.indexercoordinator.run.Indexer;
 import io.github.indexercoordinator.run.JobPeers;
+import io.github.indexercoordinator.run.JobWorker;
 import io.github.indexercoordinator.run.LockTarget;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunPlans;
@@ -69,7 +69,7 @@ final class Node {
     /** By life and indexer. */
     private final Map<String, Memory> ofExecs = new HashMap<>();
 
-    private Map<String, Indexer> indexers = Map.of();
+    private Map<String, JobWorker> indexers = Map.of();
     private int life;
     private int tokens;
 
@@ -136,15 +136,15 @@ final class Node {
         dead = false;
         draining = false;
         life++;
-        Map<String, Indexer> made = new HashMap<>();
+        Map<String, JobWorker> made = new HashMap<>();
         RunResources resources = resources();
         for (String indexer : Schedule.INDEXERS) {
             int now = life;
-            made.put(indexer, new Indexer(settings(indexer), resources, timers(), task -> run(now, task)));
+            made.put(indexer, new JobWorker(settings(indexer), resources, timers(), task -> run(now, task)));
         }
         indexers = made;
         links.stream().map(Link::server).filter(server -> server.announces).forEach(this::unsubscribed);
-        made.values().forEach(Indexer::start);
+        made.values().forEach(JobWorker::start);
         if (fleet.followsUp()) {
             new FollowUpLoop(
                             "n" + id,
@@ -186,10 +186,10 @@ final class Node {
                 return;
             }
             draining = true;
-            after(wait, () -> indexers.values().forEach(Indexer::interrupt));
-            Future.join(indexers.values().stream().map(Indexer::drain).toList())
+            after(wait, () -> indexers.values().forEach(JobWorker::interrupt));
+            Future.join(indexers.values().stream().map(JobWorker::drain).toList())
                     .compose(drained -> Future.join(
-                            indexers.values().stream().map(Indexer::stop).toList()))
+                            indexers.values().stream().map(JobWorker::stop).toList()))
                     .onSuccess(stopped -> restart());
         });
     }
@@ -229,7 +229,7 @@ final class Node {
         running().filter(command -> !survivesRestart(command)).forEach(Command::orphaned);
     }
 
-    Indexer indexer(String name) {
+    JobWorker indexer(String name) {
         return requireNonNull(indexers.get(name));
     }
 
@@ -378,7 +378,7 @@ final class Node {
             return;
         }
         subscribed.add(server);
-        deliver(server, () -> indexers.values().forEach(Indexer::missedEvents));
+        deliver(server, () -> indexers.values().forEach(JobWorker::onReconnected));
     }
 
     /** In the order in which it was published, as long as the subscription stands. */
@@ -401,7 +401,7 @@ final class Node {
     void published(Server server, Announcement event) {
         if (!dead && subscribed.contains(server)) {
             JsonObject json = new JsonObject(event.json());
-            deliver(server, () -> indexers.values().forEach(indexer -> indexer.heard(json)));
+            deliver(server, () -> indexers.values().forEach(indexer -> indexer.onEvent(json)));
         }
     }
 

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.github.indexercoordinator.run.Indexer;
+import io.github.indexercoordinator.run.JobWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,7 @@ final class Simulate {
     /** What is found in so many schedules; on all cores. */
     static Findings found(Fleet fleet, long first, long schedules) {
         // Thousands of runs are abandoned on purpose, and each would log an error.
-        Logger jobLog = (Logger) LoggerFactory.getLogger(Indexer.class);
+        Logger jobLog = (Logger) LoggerFactory.getLogger(JobWorker.class);
         jobLog.setLevel(Level.OFF);
         try {
             return runAll(fleet, first, schedules);

@@ -10,17 +10,19 @@ import io.github.indexercoordinator.followup.FollowUpLoop;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerJson;
+import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.RunInfo;
-import io.github.indexercoordinator.run.Indexer;
 import io.github.indexercoordinator.run.JobPeers;
+import io.github.indexercoordinator.run.JobWorker;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunResources;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
+import io.micrometer.core.instrument.Timer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
@@ -83,7 +85,7 @@ public final class VirtualFleet {
         time.advance(Duration.ofSeconds(seconds));
     }
 
-    public Indexer job(String node, String job) {
+    public JobWorker job(String node, String job) {
         return Objects.requireNonNull(nodes.get(node)).job(job);
     }
 
@@ -116,7 +118,7 @@ public final class VirtualFleet {
     /** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
     public void lockBriefly(String job, String program) {
         LockStatus status = operations().status(job).result();
-        Decision.Sight free = new Decision.Sight(false, false, status.clock(), time.now());
+        LockObservation free = new LockObservation(false, false, status.clock(), time.now());
         RunInfo info = RunInfo.exec("shell", program).startedAt(wallClock.millis());
         String token = "shell:1:%016d".formatted(tokens.incrementAndGet());
         Ledger held = Decision.exec(status.ledger(), free, info, token).ledger();
@@ -149,14 +151,14 @@ public final class VirtualFleet {
     }
 
     private final class VirtualNode implements Timers {
-        private final Map<String, Indexer> jobs = new LinkedHashMap<>();
+        private final Map<String, JobWorker> jobs = new LinkedHashMap<>();
 
         VirtualNode(Configuration configuration) {
             RunResources resources = resources(configuration);
             configuration
                     .indexers()
-                    .forEach((id, settings) -> jobs.put(id, new Indexer(settings, resources, this, Runnable::run)));
-            jobs.values().forEach(Indexer::start);
+                    .forEach((id, settings) -> jobs.put(id, new JobWorker(settings, resources, this, Runnable::run)));
+            jobs.values().forEach(JobWorker::start);
             new FollowUpLoop(
                             configuration.node(),
                             operations(),
@@ -167,7 +169,7 @@ public final class VirtualFleet {
                     .watch(configuration.indexers().values());
         }
 
-        Indexer job(String id) {
+        JobWorker job(String id) {
             return Objects.requireNonNull(jobs.get(id));
         }
 

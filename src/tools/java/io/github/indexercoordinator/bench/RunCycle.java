@@ -2,18 +2,18 @@ package io.github.indexercoordinator.bench;
 
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunOutcome;
-import io.github.indexercoordinator.lock.Ask;
 import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Race;
-import io.github.indexercoordinator.lock.Race.Contest;
-import io.github.indexercoordinator.lock.Race.Grant;
-import io.github.indexercoordinator.lock.Race.Outcome;
+import io.github.indexercoordinator.lock.RaceOutcome;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.run.RunEvents;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.VertxTimers;
@@ -50,12 +50,12 @@ final class RunCycle implements Cycle {
     private final class Slot implements Lease.Listener {
         private final Memory memory = new Memory();
         private final RunEvents events;
-        private final Contest contest;
+        private final LockTerms contest;
         private final Race race;
 
         Slot(String name) {
             events = new RunEvents(List.of(name), TTL, new EventJson("web1"), InstantSource.system());
-            contest = new Contest(List.of(name), TTL, TTL.dividedBy(3), Duration.ofSeconds(1), true, events);
+            contest = new LockTerms(List.of(name), TTL, TTL.dividedBy(3), Duration.ofSeconds(1), true, events);
             Decision.Terms terms = new Decision.Terms("web1", true, Duration.ofHours(12));
             race = new Race(
                     contest,
@@ -69,9 +69,10 @@ final class RunCycle implements Cycle {
         }
 
         Future<Grant> begin() {
-            Ask ask = new Ask(Optional.empty(), "bench", clock.now().plus(BootClock.STEP));
+            TriggerRequest ask =
+                    new TriggerRequest(Optional.empty(), "bench", clock.now().plus(BootClock.STEP));
             return race.run(() -> List.of(ask), () -> false)
-                    .compose(outcome -> outcome instanceof Outcome.Granted granted
+                    .compose(outcome -> outcome instanceof RaceOutcome.Granted granted
                             ? Future.succeededFuture(granted.grant())
                             : Future.failedFuture("not granted: " + outcome));
         }

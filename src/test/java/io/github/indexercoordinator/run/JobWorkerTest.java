@@ -23,13 +23,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** What one indexer of a node does when it hears nonsense, or is stopped in the middle. */
-final class IndexerTest {
+final class JobWorkerTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
     private final VirtualTime time = new VirtualTime();
     private final SilenceableStore store =
             new SilenceableStore("redis", () -> time.now().toNanos() / 1000);
-    private final Indexer indexer = new Indexer(settings(List.of()), resources(), time, Runnable::run);
+    private final JobWorker indexer = new JobWorker(settings(List.of()), resources(), time, Runnable::run);
 
     private static IndexerSettings settings(List<String> groups) {
         return new IndexerSettings(
@@ -79,7 +79,7 @@ final class IndexerTest {
     void whoeverTellsOfRunsThatNeverWereKeepsNobodyFromLooking() {
         indexer.start();
         for (int i = 0; i < 20; i++) {
-            indexer.heard(new JsonObject().put("event", "lock-won").put("indexer", "price"));
+            indexer.onEvent(new JsonObject().put("event", "lock-won").put("indexer", "price"));
             time.advance(TTL.dividedBy(2));
         }
         int asked = store.asked.get();
@@ -112,7 +112,7 @@ final class IndexerTest {
         store.running("price", "web1:2:0000000000000000", Duration.ofSeconds(5), Duration.ofSeconds(1));
         indexer.start();
         time.advance(Duration.ofSeconds(5));
-        indexer.missedEvents();
+        indexer.onReconnected();
 
         // A live holder still gets one heartbeat plus the command timeout to restore a lost lock.
         time.advance(Duration.ofSeconds(10));
@@ -129,10 +129,10 @@ final class IndexerTest {
         store.remembers("price", new JsonObject().put("fence", died).put("wanted", died));
         IndexerSettings settings = settings(List.of("catalog"));
         store.held(settings.lockNames().get(1), "web2:1:0000000000000000", left);
-        Indexer one = new Indexer(settings, resources(), time, Runnable::run);
+        JobWorker one = new JobWorker(settings, resources(), time, Runnable::run);
         one.start();
         time.advance(left);
-        one.heard(new JsonObject()
+        one.onEvent(new JsonObject()
                 .put("event", "released")
                 .put("indexer", "stock")
                 .put("outcome", "succeeded")

@@ -1,0 +1,241 @@
+package io.github.indexercoordinator.lock;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.lock.Decision.Answer;
+import io.github.indexercoordinator.lock.Decision.Kind;
+import io.github.indexercoordinator.lock.LedgerReader.Reading;
+import io.github.indexercoordinator.lock.LockStore.View;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of a {@link Race}: merges what the lock stores have returned, applies the rule once, and writes the
+ * decision. An empty result means that the stores must be read again, usually because another node wrote first. Single
+ * use, on the job's context.
+ */
+final class Attempt {
+    private static final int MIN_RETRY_MS = 500;
+
+    /** Where the stores' state comes from. */
+    enum Basis {
+        /** A store's last reply. It can only lead to a grant, because the conditional write then verifies it. */
+        PREDICTION,
+        /** A read. If Redlock servers disagree, another node may be writing its grant, so they are read again. */
+        READ,
+        /** A read after several retries, which is used even if the servers still disagree. */
+        READ_AFTER_WAITING
+    }
+
+    private final Race.Context race;
+    private final LockStores stores;
+    private final Claim claim;
+    private final Basis basis;
+    private final List<TriggerRequest> triggers;
+    private final BooleanSupplier ownRunActive;
+    private final Duration readAt;
+    private @Nullable WriteRound writes;
+
+    /** @param readAt when the read was sent, by the boot clock */
+    Attempt(
+            Race.Context race,
+            Basis basis,
+            List<TriggerRequest> triggers,
+            BooleanSupplier ownRunActive,
+            Duration readAt) {
+        this.race = race;
+        this.stores = race.stores();
+        this.claim = race.claim();
+        this.basis = basis;
+        this.triggers = List.copyOf(triggers);
+        this.ownRunActive = ownRunActive;
+        this.readAt = readAt;
+    }
+
+    /** @param views the reply of each store that responded */
+    Future<Optional<RaceOutcome>> run(Map<LockStore, View> views) {
+        if (!stores.enough(views.keySet())) {
+            return unavailable();
+        }
+        Map<LockStore, Copy> copies = race.ledgers().parse(views);
+        if (basis != Basis.PREDICTION) {
+            copies.forEach((store, copy) -> race.memory()
+                    .shown(
+                            store,
+                            copy,
+                            requireNonNull(views.get(store)).clock(),
+                            race.clock().now()));
+        }
+        if (copies.values().stream().anyMatch(Copy::newerFormat)) {
+            return unavailable();
+        }
+        Reading reading = race.ledgers().merge(views, copies, race.terms().names(), claim.token());
+        Obstacles obstacles = reading.obstacles();
+        LockObservation locks = new LockObservation(
+                obstacles.indexerTaken() || ownRunActive.getAsBoolean(),
+                obstacles.groupTaken(),
+                reading.clock(),
+                readAt);
+
+        Answer answer = decide(reading, locks);
+        if (needsAnotherRead(answer, reading)) {
+            return retry();
+        }
+        if (!reliesOnFreeLock(answer, locks)) {
+            race.recovery().reset();
+            return write(answer, reading);
+        }
+        if (!renewsOwnLocks(reading)
+                && !stores.mayGrant(copies.keySet(), race.terms().ttl())) {
+            return basis == Basis.PREDICTION
+                    ? retry()
+                    : queueDuringRecovery(reading, race.recovery().restartPollDelay());
+        }
+        if (race.recovery().waitsForHolder(reading, readAt)) {
+            return queueDuringRecovery(reading, race.recovery().restoreTime());
+        }
+        if (answer.granted() && claim.contradicts(answer.ledger().last())) {
+            return basis == Basis.PREDICTION ? retry() : retract(reading);
+        }
+        return write(answer, reading);
+    }
+
+    /** The state that a store returned when it rejected this attempt's write. */
+    Optional<View> conflict() {
+        return Optional.ofNullable(writes).flatMap(WriteRound::conflict);
+    }
+
+    /** Unless the job waits for external locks, such a lock covers the triggers, and nothing is stored for them. */
+    private Answer decide(Reading reading, LockObservation locks) {
+        if (race.terms().waitsForExternalLocks() || !reading.obstacles().foreign()) {
+            return race.rule().decide(reading.ledger(), triggers, locks, claim.token());
+        }
+        Answer poll = race.rule().decide(reading.ledger(), List.of(), locks, claim.token());
+        return new Answer(
+                poll.kind(), poll.ledger(), poll.mustBeStored(), Collections.nCopies(triggers.size(), Kind.COVERED));
+    }
+
+    private boolean needsAnotherRead(Answer answer, Reading reading) {
+        return switch (basis) {
+            // A predicted clock is behind, so only a read can show that the last run covered a trigger.
+            case PREDICTION -> !answer.granted() || answer.perTrigger().contains(Kind.SETTLED);
+            case READ ->
+                !answer.granted()
+                        && reading.obstacles().indexerTaken()
+                        && !stores.agree(
+                                reading.copies().values(), reading.ledger().fence());
+            case READ_AFTER_WAITING -> false;
+        };
+    }
+
+    /**
+     * Whether the answer is wrong if the stores have lost a live holder's lock. Giving up a run, or queuing it for
+     * another node, restores the ledger without that lock, and the next race would then grant it at once.
+     */
+    private static boolean reliesOnFreeLock(Answer answer, LockObservation locks) {
+        boolean leftToOthers = answer.mustBeStored() && !locks.jobTaken() && !locks.groupTaken();
+        return answer.granted() || answer.kind() == Kind.GIVEN_UP || leftToOthers;
+    }
+
+    /** Whether the stores still hold a lease of this token. A restarted Redis may renew it, unlike a new one. */
+    private boolean renewsOwnLocks(Reading reading) {
+        return stores.quorum() == 1
+                && claim.unconfirmed().isEmpty()
+                && stores.enough(reading.obstacles().ours());
+    }
+
+    private Future<Optional<RaceOutcome>> write(Answer answer, Reading reading) {
+        boolean renewal = renewsOwnLocks(reading);
+        WriteRound round = new WriteRound(race, reading, answer);
+        writes = round;
+        return round.send().compose(result -> switch (result) {
+            case CONFLICT -> retry();
+            case UNAVAILABLE -> unavailable();
+            case WRITTEN -> {
+                if (!answer.granted()) {
+                    yield refused(answer, reading, round);
+                }
+                // A store may have restarted since the read.
+                Grant grant = round.grant();
+                yield renewal
+                                || stores.mayGrant(
+                                        grant.ends().keySet(), race.terms().ttl())
+                        ? granted(answer, grant)
+                        : unavailable();
+            }
+        });
+    }
+
+    private Future<Optional<RaceOutcome>> granted(Answer answer, Grant grant) {
+        Duration now = race.clock().now();
+        boolean longEnough =
+                stores.until(grant.ends()).compareTo(now.plus(race.terms().stopTime())) > 0;
+        if (!stores.enough(grant.ends().keySet()) || !longEnough) {
+            return unavailable();
+        }
+        race.memory().learn(answer.ledger());
+        race.memory().confirm(answer.ledger().fence(), now);
+        claim.runStarted();
+        return done(new RaceOutcome.Granted(grant, answer));
+    }
+
+    private Future<Optional<RaceOutcome>> refused(Answer answer, Reading reading, WriteRound round) {
+        claim.freedIn(round.applied());
+        if (!round.answerIsSafe()) {
+            return unavailable();
+        }
+        race.memory().learn(answer.ledger());
+        long pauseLeftMicros = answer.ledger().pause().until() - reading.clock();
+        Duration left = answer.kind() == Kind.PAUSED
+                ? Duration.ofMillis(pauseLeftMicros / 1000 + 1)
+                : reading.obstacles().left();
+        return done(new RaceOutcome.Refused(answer, reading.obstacles().holder(), left));
+    }
+
+    /** A token names one run only, so the published run is closed and the race continues with a new token. */
+    private Future<Optional<RaceOutcome>> retract(Reading reading) {
+        Answer noRun = new Answer(Kind.WAITS, AtMostOnce.withdraw(reading.ledger(), claim.token()), false, List.of());
+        return write(noRun, reading)
+                .compose(outcome -> outcome.isEmpty() || claim.unconfirmed().isEmpty() ? retry() : unavailable());
+    }
+
+    /** Decides as if a group's lock were taken, which queues the triggers until the wait is over. */
+    private Future<Optional<RaceOutcome>> queueDuringRecovery(Reading reading, Duration wait) {
+        if (triggers.isEmpty()) {
+            return done(new RaceOutcome.Recovering(wait, Optional.empty()));
+        }
+        LockObservation blocked = new LockObservation(false, /* groupTaken= */ true, reading.clock(), readAt);
+        Answer answer = race.rule().decide(AtMostOnce.hideMark(reading.ledger()), triggers, blocked, claim.token());
+        return race.recovery()
+                .storeTriggers(reading, answer.ledger(), claim.token())
+                .compose(result -> switch (result) {
+                    case CONFLICT -> retry();
+                    case UNAVAILABLE -> unavailable();
+                    case WRITTEN -> {
+                        race.memory().learn(answer.ledger().join(reading.ledger()));
+                        yield done(new RaceOutcome.Recovering(wait, Optional.of(answer)));
+                    }
+                });
+    }
+
+    private Future<Optional<RaceOutcome>> unavailable() {
+        Duration retryIn = triggers.isEmpty()
+                ? race.terms().ttl()
+                : Duration.ofMillis(MIN_RETRY_MS + race.random().nextInt(MIN_RETRY_MS));
+        return done(new RaceOutcome.Unavailable(retryIn));
+    }
+
+    private static Future<Optional<RaceOutcome>> done(RaceOutcome outcome) {
+        return Future.succeededFuture(Optional.of(outcome));
+    }
+
+    static Future<Optional<RaceOutcome>> retry() {
+        return Future.succeededFuture(Optional.empty());
+    }
+}

@@ -1,0 +1,86 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.LockStore.Write;
+import io.github.indexercoordinator.time.Timers;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owner token with which a {@link Race} asks for its next run, and the grant that may already be stored under it.
+ *
+ * <p>If the reply to a grant is lost, the node cannot know whether the store has set the locks and published {@code
+ * lock-won}. It does not start the command, and keeps the token. The next attempt then has one of two results:
+ *
+ * <ul>
+ *   <li>It grants the same run. The write is repeated and the run starts. Redis publishes one {@code lock-won} for
+ *       each token.
+ *   <li>It grants no run, or a different one. The {@link UnconfirmedGrant} is then retracted, which frees the locks
+ *       and publishes {@code released}. The next run gets a new token.
+ * </ul>
+ *
+ * <p>If the node dies first, a stored grant is a pending run whose lock expires, so another node takes it over. Used
+ * from the job's context.
+ */
+final class Claim {
+    private final LockTerms terms;
+    private final Supplier<String> tokens;
+    private final Timers timers;
+    private String token;
+    private @Nullable UnconfirmedGrant unconfirmed;
+
+    Claim(LockTerms terms, Supplier<String> tokens, Timers timers) {
+        this.terms = terms;
+        this.tokens = tokens;
+        this.timers = timers;
+        token = tokens.get();
+    }
+
+    String token() {
+        return token;
+    }
+
+    /** This token's grant, if a store may have published it although the run has not started. */
+    Optional<UnconfirmedGrant> unconfirmed() {
+        return Optional.ofNullable(unconfirmed);
+    }
+
+    /** Records that a store has applied a grant with its {@code lock-won}, or has not replied to it. */
+    void grantSent(LockStore store, Write write, LastRun run, LastRun previous) {
+        if (unconfirmed == null) {
+            unconfirmed = new UnconfirmedGrant(terms, run, previous, timers);
+        }
+        unconfirmed.sentTo(store, write);
+    }
+
+    /** Whether this token may already be published for a different run. */
+    boolean contradicts(LastRun run) {
+        return unconfirmed != null && !unconfirmed.describes(run);
+    }
+
+    /** The token now belongs to the run. */
+    void runStarted() {
+        renewToken();
+    }
+
+    /** These stores have freed the token's locks and retracted its grant. The others receive the retraction later. */
+    void freedIn(Set<LockStore> stores) {
+        if (unconfirmed != null && !stores.isEmpty()) {
+            unconfirmed.retractExceptIn(stores);
+            renewToken();
+        }
+    }
+
+    /** Keeps sending the retraction of an unconfirmed grant until every store has applied it. */
+    void retractInBackground() {
+        if (unconfirmed != null) {
+            unconfirmed.retractExceptIn(Set.of());
+        }
+    }
+
+    private void renewToken() {
+        unconfirmed = null;
+        token = tokens.get();
+    }
+}

@@ -1,0 +1,110 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.lock.LedgerReader.Reading;
+import io.github.indexercoordinator.lock.LockStore.Write;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays a job's grants after a lock store has lost data. A lock that looks free may then belong to a run that is still
+ * alive, and whose next heartbeat restores it. The loss is evident if the stores lack the last run that this process
+ * knows. Used from the job's context.
+ */
+final class DataLossRecovery {
+    private static final Duration DEFAULT_RESTART_POLL = Duration.ofMillis(500);
+    /** Shorter than the time for which stores keep an application lock's ledger, and longer than most heartbeats. */
+    private static final Duration APPLICATION_LEDGER_LIFETIME = Duration.ofSeconds(15);
+
+    private final LockTerms terms;
+    private final LockStores stores;
+    private final Memory memory;
+    /** When the loss was first observed, by the boot clock. */
+    private @Nullable Duration lostSince;
+
+    DataLossRecovery(LockTerms terms, LockStores stores, Memory memory) {
+        this.terms = terms;
+        this.stores = stores;
+        this.memory = memory;
+    }
+
+    /** How long a live holder may need to restore its lock: one heartbeat and the reply to it. */
+    Duration restoreTime() {
+        return terms.heartbeat().plus(stores.slowest());
+    }
+
+    /** Whether the stores have lost the last run, and its holder has not yet had the time to restore its lock. */
+    boolean waitsForHolder(Reading reading, Duration now) {
+        boolean intact =
+                stores.remember(reading.copies().values(), reading.ledger().fence());
+        if (intact || lostInRestart(reading, now) || (lostSince == null && mayHaveExpired(now))) {
+            reset();
+            return false;
+        }
+        // A wait that ended long ago says nothing about a new loss.
+        if (lostSince == null || now.minus(lostSince).compareTo(restoreTime().multipliedBy(2)) > 0) {
+            lostSince = now;
+        }
+        return now.minus(lostSince).compareTo(restoreTime()) < 0;
+    }
+
+    /** Forgets an observed loss, so that the next one starts a new wait. */
+    void reset() {
+        lostSince = null;
+    }
+
+    /** {@link LockStores#mayGrant} has already enforced the longer wait after a restart. */
+    private boolean lostInRestart(Reading reading, Duration now) {
+        Duration sinceConfirmed = now.minus(memory.confirmed());
+        return reading.copies().keySet().stream().allMatch(store -> store.age().compareTo(sinceConfirmed) < 0);
+    }
+
+    /** The ledger of an application lock expires soon after its release, so its absence shows no loss. */
+    private boolean mayHaveExpired(Duration now) {
+        return LockKeys.isChosen(terms.names().get(0))
+                && now.minus(memory.confirmed()).compareTo(APPLICATION_LEDGER_LIFETIME) > 0;
+    }
+
+    /** When to read again while a restarted Redis grants nothing. Another store may return before that wait ends. */
+    Duration restartPollDelay() {
+        return Collections.min(
+                List.of(stores.restartWaitLeft(terms.ttl()).orElse(DEFAULT_RESTART_POLL), restoreTime()));
+    }
+
+    /**
+     * Stores the triggers that a decision has queued, and nothing else. Restoring the last run as well would hide the
+     * loss from other nodes and end the wait. Never fails.
+     */
+    Future<WriteRound.Result> storeTriggers(Reading reading, Ledger decided, String token) {
+        Set<LockStore> applied = new HashSet<>();
+        List<Future<?>> writes = new ArrayList<>();
+        for (LockStore store : stores.toWrite()) {
+            Copy copy = reading.copies().get(store);
+            if (copy != null) {
+                Ledger next = copy.ledger().knowing(decided.ids()).wanting(decided.wanted(), decided.next());
+                writes.add(store.write(Write.free(terms.names(), copy, next, token, Optional.empty()))
+                        .map(reply -> reply.applied() && applied.add(store)));
+            }
+        }
+        return Future.join(writes).transform(all -> {
+            if (stores.enough(applied)) {
+                return Future.succeededFuture(WriteRound.Result.WRITTEN);
+            }
+            return Future.succeededFuture(all.succeeded() ? WriteRound.Result.CONFLICT : WriteRound.Result.UNAVAILABLE);
+        });
+    }
+
+    /** Explains the wait to an operator. */
+    String reason() {
+        return stores.restartWait(terms.ttl())
+                .orElse("a lock store has restarted or lost its data;"
+                        + " new locks wait until current holders have renewed");
+    }
+}

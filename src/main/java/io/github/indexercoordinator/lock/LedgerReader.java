@@ -1,0 +1,65 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.LockStore.View;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns the lock stores' replies about one job into the input of a decision. Used from the job's context. */
+final class LedgerReader {
+    private static final Logger LOG = LoggerFactory.getLogger(LedgerReader.class);
+
+    private final String job;
+    private final Memory memory;
+    /** The fault last logged for each store, so that it is not logged at every poll. */
+    private final Map<LockStore, LedgerFault> reportedFaults = new HashMap<>();
+
+    /**
+     * The state of a job in all stores that responded.
+     *
+     * @param copies each store's own ledger, which a conditional write must name
+     * @param ledger the copies merged with each other and with this process's memory
+     * @param clock the latest of the stores' clocks, in µs since 1970
+     */
+    record Reading(Map<LockStore, Copy> copies, Ledger ledger, Obstacles obstacles, long clock) {}
+
+    LedgerReader(String job, Memory memory) {
+        this.job = job;
+        this.memory = memory;
+    }
+
+    /** Parses each store's ledger, and logs those that are unreadable. */
+    Map<LockStore, Copy> parse(Map<LockStore, View> views) {
+        Map<LockStore, Copy> copies = new LinkedHashMap<>();
+        views.forEach((store, view) -> {
+            Copy copy = memory.read(store, view.ledger());
+            LedgerFault fault = copy.fault().orElse(null);
+            if (fault == null) {
+                reportedFaults.remove(store);
+            } else if (!fault.equals(reportedFaults.put(store, fault))) {
+                LOG.atWarn()
+                        .addKeyValue("indexer", job)
+                        .addKeyValue("store", store.name())
+                        .log(fault.message());
+            }
+            copies.put(store, copy);
+        });
+        return copies;
+    }
+
+    /** @param token the caller's owner token, whose locks are no obstacle */
+    Reading merge(Map<LockStore, View> views, Map<LockStore, Copy> parsed, List<String> locks, String token) {
+        List<Copy> stored = List.copyOf(parsed.values());
+        Ledger merged = memory.ledger();
+        for (Copy copy : stored) {
+            merged = merged.join(copy.ledger());
+        }
+        Map<LockStore, Copy> copies = new LinkedHashMap<>(parsed);
+        copies.replaceAll((store, copy) -> copy.withUnknownFieldsOfNewest(stored));
+        long clock = views.values().stream().mapToLong(View::clock).max().orElse(0);
+        return new Reading(copies, merged, Obstacles.in(views, copies, locks, token), clock);
+    }
+}

@@ -1,0 +1,13 @@
+package io.github.indexercoordinator.lock;
+
+import java.time.Duration;
+
+/**
+ * The state of a job's locks in all lock stores that responded to one read.
+ *
+ * @param jobTaken whether another owner holds the job's lock in any store, or this node's own run is not yet released
+ * @param groupTaken whether another owner holds the lock of one of the job's groups
+ * @param clock the latest of the stores' clocks, in µs since 1970
+ * @param readAt when the read was sent, by the boot clock
+ */
+public record LockObservation(boolean jobTaken, boolean groupTaken, long clock, Duration readAt) {}

@@ -1,0 +1,38 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.LockStore.Announcement;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The locks that a run needs, and how they are held.
+ *
+ * @param names the job's own lock, which has the ledger, followed by the locks of its groups
+ * @param stopTime the longest time that killing the command takes. A lease with less time left is useless.
+ * @param waitsForExternalLocks whether a trigger is queued, instead of skipped, while another program holds the lock
+ */
+public record LockTerms(
+        List<String> names,
+        Duration ttl,
+        Duration heartbeat,
+        Duration stopTime,
+        boolean waitsForExternalLocks,
+        Announcer announcer) {
+    public LockTerms {
+        names = List.copyOf(names);
+    }
+
+    /** Creates the events that Redis publishes atomically with a lock write. */
+    public interface Announcer {
+        /** The {@code lock-won} event of a run whose locks are in the named stores. */
+        Announcement won(LastRun run, List<String> stores);
+
+        /** The {@code released} event of a run that will not start, although its {@code lock-won} may be published. */
+        Announcement neverBegan(LastRun run);
+    }
+
+    /** How long the holder may rely on a lock after sending the write. The margin allows for clock drift. */
+    Duration lease() {
+        return ttl.multipliedBy(99).dividedBy(100).minusMillis(2);
+    }
+}

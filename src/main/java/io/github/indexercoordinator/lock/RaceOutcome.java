@@ -1,0 +1,28 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.Decision.Answer;
+import java.time.Duration;
+import java.util.Optional;
+
+/** How a {@link Race} ended. An {@link Answer} holds the decision for each trigger that took part. */
+public sealed interface RaceOutcome {
+    /** The caller holds the locks, and must start the run or release them. */
+    record Granted(Grant grant, Answer answer) implements RaceOutcome {}
+
+    /**
+     * No run starts here now: a lock is held, the job is paused, or no run is pending. Queued triggers are stored.
+     *
+     * @param left the time until the locks expire unless they are renewed, or until the pause ends
+     */
+    record Refused(Answer answer, Optional<Holder> holder, Duration left) implements RaceOutcome {}
+
+    /** Too few lock stores responded. No trigger is decided. */
+    record Unavailable(Duration retryIn) implements RaceOutcome {}
+
+    /**
+     * A store has lost data, and no lock is granted until a live holder has had time to restore its own.
+     *
+     * @param queued present if triggers took part. They are stored, and run after the wait.
+     */
+    record Recovering(Duration retryIn, Optional<Answer> queued) implements RaceOutcome {}
+}

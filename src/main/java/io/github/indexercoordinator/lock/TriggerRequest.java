@@ -1,0 +1,30 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.config.Digest;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A trigger that waits for a {@link Decision}.
+ *
+ * @param id if present, all triggers with this id lead to one run
+ * @param source who sent it, as free text
+ * @param receivedAt by the boot clock, rounded up
+ * @param followUp present if a node derived the trigger from stored state
+ */
+public record TriggerRequest(Optional<String> id, String source, Duration receivedAt, Optional<FollowUp> followUp) {
+    private static final int KEY_DIGITS = 16;
+
+    public TriggerRequest(Optional<String> id, String source, Duration receivedAt) {
+        this(id, source, receivedAt, Optional.empty());
+    }
+
+    /** The key of a trigger id in a ledger: the first 16 hex digits of its SHA-256. */
+    public static String key(String id) {
+        return Digest.hex("SHA-256", id).substring(0, KEY_DIGITS);
+    }
+
+    Ledger.Request request(long clock) {
+        return new Ledger.Request(id.orElse(""), source, clock / 1000);
+    }
+}
