@@ -29,6 +29,7 @@ final class Claim {
     private final Timers timers;
     private String token;
     private @Nullable UnconfirmedGrant unconfirmed;
+    private boolean inUse;
 
     Claim(LockTerms terms, Supplier<String> tokens, Timers timers) {
         this.terms = terms;
@@ -41,6 +42,15 @@ final class Claim {
         return token;
     }
 
+    /** Whether a command already runs under this token, so that its locks must be neither freed nor retracted. */
+    boolean inUse() {
+        return inUse;
+    }
+
+    void setInUse(boolean inUse) {
+        this.inUse = inUse;
+    }
+
     /** This token's grant, if a store may have published it although the run has not started. */
     Optional<UnconfirmedGrant> unconfirmed() {
         return Optional.ofNullable(unconfirmed);
@@ -48,6 +58,9 @@ final class Claim {
 
     /** Records that a store has applied a grant with its {@code lock-won}, or has not replied to it. */
     void grantSent(LockStore store, Write write, LastRun run, LastRun previous) {
+        if (inUse) {
+            return;
+        }
         if (unconfirmed == null) {
             unconfirmed = new UnconfirmedGrant(terms, run, previous, timers);
         }

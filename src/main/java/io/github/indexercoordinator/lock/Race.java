@@ -104,6 +104,15 @@ public final class Race {
     }
 
     /**
+     * Runs one race for a command that an earlier process has started under the first token. Unless the race is
+     * granted, the locks stay as they are, because the command may use them until its lease ends. Never fails.
+     */
+    public Future<RaceOutcome> resume() {
+        context.claim().setInUse(true);
+        return run(List::of, () -> false);
+    }
+
+    /**
      * Saves a round trip by predicting a single store's state from its last reply. A wrong prediction causes a
      * conflict, whose reply serves as the read. With several stores, the first could store a run that the second shows
      * to be unneeded, so they are always read.
@@ -166,8 +175,9 @@ public final class Race {
         return mayHoldPartialLocks;
     }
 
-    /** Frees the locks of earlier attempts in the stores that respond now. Never fails. */
+    /** Frees the locks of earlier attempts in the stores that respond now. No command may use them. Never fails. */
     public Future<Void> giveUp() {
+        context.claim().setInUse(false);
         // An attempt that sees an active run cannot be granted, and every other decision frees the token's locks.
         return attempt(List::of, () -> true, 0).mapEmpty();
     }

@@ -82,7 +82,7 @@ final class WriteRound {
 
     private boolean needsWrite(LockStore store) {
         Copy copy = copies.get(store);
-        if (copy == null) {
+        if (copy == null || (claim.inUse() && !answer.granted())) {
             return false;
         }
         boolean outdated = !answerIsSafe() && !copy.ledger().equals(answer.ledger());

@@ -168,7 +168,8 @@ public final class Exec implements Lease.Listener {
             return;
         }
         racing = true;
-        race.run(List::of, () -> false).onSuccess(outcome -> {
+        Future<RaceOutcome> raced = order.resumes() ? race.resume() : race.run(List::of, () -> false);
+        raced.onSuccess(outcome -> {
             racing = false;
             if (outcome instanceof RaceOutcome.Granted granted) {
                 begin(granted.grant());
@@ -244,8 +245,8 @@ public final class Exec implements Lease.Listener {
     }
 
     private void giveUp(Result why) {
-        // A program that failed to resume may try again with the same token.
-        Future<Void> freed = order.resumes() ? race.giveUp() : race.close();
+        // After a failed resume, the work may run until its lease ends. Only its cancellation shows that it is over.
+        Future<Void> freed = order.resumes() && !cancelled ? Future.succeededFuture() : race.close();
         freed.onSuccess(free -> result.tryComplete(why));
     }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,34 @@ final class ExecTest {
         assertThat(group.waitForChildren()).hasSeconds(9);
     }
 
+    @Test
+    void refusedResumeKeepsTheLocksOfTheCommandThatStillRuns() {
+        String token = "web1:1:0000000000000000";
+        store.running("price", token, Duration.ofSeconds(5), MINUTE);
+        store.held("group.catalog", "script", MINUTE);
+
+        Future<Exec.Result> result = resume("price", token).run();
+        time.advance(Duration.ofSeconds(10));
+
+        assertThat(result.result()).isInstanceOf(Exec.Result.Held.class);
+        assertThat(store.owner("price")).isEqualTo(token);
+    }
+
+    @Test
+    void cancelledResumeFreesTheLocks() {
+        String token = "web1:1:0000000000000000";
+        store.running("price", token, Duration.ofSeconds(5), MINUTE);
+        store.held("group.catalog", "script", MINUTE);
+        Exec resume = resume("price", token);
+        Future<Exec.Result> result = resume.run();
+
+        resume.cancel();
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(result.result()).isInstanceOf(Exec.Result.GivenUp.class);
+        assertThat(store.owner("price")).isEmpty();
+    }
+
     private void loop(String names, Duration work) {
         request(names, MINUTE, workFor(work)).run().onSuccess(released -> loop(names, work));
     }
@@ -122,13 +151,25 @@ final class ExecTest {
 
     private Exec request(String names, Duration patience, Exec.Workload workload) {
         LockTarget target = LockTarget.of(configuration, List.of(names.split(" ")));
+        Exec.Order order = new Exec.Order(target, patience, patience, RunInfo.exec("web1"), /* resumes= */ false);
+        return exec(order, () -> OwnerToken.create("web1", 1, random), workload);
+    }
+
+    private Exec resume(String name, String token) {
+        LockTarget target = LockTarget.of(configuration, List.of(name));
+        Duration patience = Duration.ofSeconds(5);
+        Exec.Order order = new Exec.Order(target, patience, patience, RunInfo.exec("web1"), /* resumes= */ true);
+        return exec(order, () -> token, workFor(MINUTE));
+    }
+
+    private Exec exec(Exec.Order order, Supplier<String> tokens, Exec.Workload workload) {
         LockStores stores = new LockStores(List.of(new LockStores.Member(store, false, Duration.ofSeconds(1))));
         return new Exec(
-                new Exec.Order(target, patience, patience, RunInfo.exec("web1"), /* resumes= */ false),
+                order,
                 new WorkHost(stores, Optional.empty(), time, time, random, Runnable::run),
                 new Memory(),
                 () -> Instant.ofEpochMilli(time.now().toMillis()),
-                () -> OwnerToken.create("web1", 1, random),
+                tokens,
                 workload);
     }
 }
