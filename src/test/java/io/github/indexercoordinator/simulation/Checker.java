@@ -154,6 +154,10 @@ final class Checker {
     }
 
     private void fence(Command next) {
+        // Such a token would cover triggers that arrive after the run has started.
+        if (!fleet.jumps() && servers.stream().allMatch(server -> server.clock() < next.fence)) {
+            findings.note("FAULT fence in the future");
+        }
         Command previous = largestFence.get(next.indexer);
         if (previous == null || next.fence > previous.fence) {
             largestFence.put(next.indexer, next);

@@ -12,6 +12,7 @@ import java.util.List;
 final class Faults {
     private static final int FLUSH = 10;
     private static final int STALL = 15;
+    private static final int SPLIT = 16;
 
     private final World world;
     private final Fleet fleet;
@@ -68,6 +69,7 @@ final class Faults {
                 world.after(time, () -> server.readOnly = false);
             }
             case 12 -> node.links.forEach(each -> cut(node, each, time));
+            case SPLIT -> split(time);
             case STALL -> node.freezeAtNextLockWrite(time);
             default -> {
                 long by = 5000 * MS + world.upTo(25_000 * MS);
@@ -80,6 +82,9 @@ final class Faults {
     private int kind() {
         if (fleet.stalls()) {
             return STALL;
+        }
+        if (fleet.splits()) {
+            return SPLIT;
         }
         return fleet.flushes() ? FLUSH : world.random.nextInt(fleet.jumps() ? 15 : 13);
     }
@@ -97,6 +102,13 @@ final class Faults {
         link.cutUntil = world.now() + time;
         if (link.announces()) {
             node.unsubscribed(link.server());
+        }
+    }
+
+    private void split(long time) {
+        for (Node node : nodes) {
+            Link kept = node.links.get(node.id() % servers.size());
+            node.links.stream().filter(link -> link != kept).forEach(link -> cut(node, link, time));
         }
     }
 

@@ -54,6 +54,8 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis+mysql!,queue,drain"),
             of("mysql,queue,stall"),
             of("redis,queue,flush"),
+            of("redis+mysql!,queue,split"),
+            of("redlock3,queue,split"),
             of("redlock3"),
             of("redlock3,queue"),
             of("redlock5,queue,exec,resume"),
@@ -113,6 +115,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether every fault erases a running Redis, or resets it to a snapshot. */
     boolean flushes() {
         return name.contains("flush");
+    }
+
+    /** Whether every fault splits the network, so that each node reaches one store only. */
+    boolean splits() {
+        return name.contains("split");
     }
 
     /** Whether nodes drain and restart instead of crashing. */
