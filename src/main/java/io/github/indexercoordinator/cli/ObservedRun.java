@@ -6,6 +6,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import java.util.Optional;
 
 /**
@@ -29,7 +30,7 @@ record ObservedRun(long fence, String triggerId, Origin origin, Stage stage, Str
             if (kind != RunKind.JOB) {
                 return OTHER_COMMAND;
             }
-            if (source.equals("retry")) {
+            if (TriggerOrigin.of(source) == TriggerOrigin.RETRY) {
                 return RETRY;
             }
             return repeat ? REPEAT : TRIGGER;

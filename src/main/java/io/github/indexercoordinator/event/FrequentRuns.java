@@ -5,8 +5,7 @@ package io.github.indexercoordinator.event;
  * keeps them apart from other runs.
  */
 public final class FrequentRuns {
-    /** The source of their triggers. */
-    public static final String SOURCE = "changelog";
+    private static final String SOURCE = TriggerOrigin.CHANGELOG.source();
 
     // Quotes inside a JSON string are escaped, so job output cannot match.
     private static final String SOURCE_FIELD = "\"source\":\"" + SOURCE + "\"";

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.function.Function;
@@ -13,7 +14,7 @@ import java.util.function.Function;
  * @param position orders the follow-ups of one cause: a fencing token, or a slot in µs since 1970
  */
 public record FollowUp(String cause, long position) {
-    private static final String RETRY = "retry";
+    private static final String RETRY = TriggerOrigin.RETRY.source();
     private static final String AFTER = "after:";
 
     public static FollowUp retryOf(long failedFence) {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.TriggerOrigin;
 
 /**
  * What people want to know of a run. Absent texts are empty, absent times 0; times are milliseconds since 1970. Immutable.
@@ -127,6 +128,11 @@ public record RunInfo(
     /** What the lock was taken for. Older nodes may record a job run with the source of an exec. */
     public RunKind kind() {
         return trigger.isEmpty() && reason == Reason.TRIGGER ? RunKind.of(source) : RunKind.JOB;
+    }
+
+    /** The origin of the trigger after which the run is named. */
+    public TriggerOrigin origin() {
+        return TriggerOrigin.of(source);
     }
 
     /** Which program has asked a node for the locks, for people; empty for any other run. */

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.event.FrequentRuns;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.AsyncResult;
@@ -101,10 +101,10 @@ public final class ChangelogWatch extends VerticleBase {
             return Future.succeededFuture(Collections.min(List.of(delay, interval)));
         }
         // Every node derives the same id, so the fleet gets one run after each previous run.
-        String id = FrequentRuns.SOURCE + "-" + lock.ledger().fence();
+        String id = "changelog-" + lock.ledger().fence();
         Duration next = id.equals(lastTrigger) ? interval.plus(SLOW_POLL) : interval;
         lastTrigger = id;
-        return triggers.apply(new Trigger(lock.name(), Optional.of(id), FrequentRuns.SOURCE))
+        return triggers.apply(Trigger.from(TriggerOrigin.CHANGELOG, lock.name(), id))
                 .map(next);
     }
 }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -24,9 +25,6 @@ import java.util.function.Function;
  * run reindexes all that is invalid in its groups, so of each group only the first is asked for, and none while somebody works there.
  */
 final class InvalidWatch {
-    /** The source of its triggers: a run that has it reindexes whatever is invalid, and nothing else. */
-    static final String SOURCE = "reindex-required";
-
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
 
     private final List<IndexerSettings> indexers;
@@ -102,7 +100,7 @@ final class InvalidWatch {
         if (!needed(indexer.id(), wrong, last)) {
             return Future.succeededFuture(false);
         }
-        Trigger trigger = new Trigger(indexer.id(), Optional.of(SLOT.id(wallClock.instant())), SOURCE);
+        Trigger trigger = Trigger.from(TriggerOrigin.REINDEX_REQUIRED, indexer.id(), SLOT.id(wallClock.instant()));
         return asked.apply(trigger).map(decision -> !"paused".equals(decision.getString("reason")));
     }
 

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.run.RunPlan;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunStart;
@@ -54,7 +55,8 @@ public record MagentoPlans(
     private static Optional<List<String>> cronInterpreter(
             RunStart run, IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
         return jobs.indexCron()
-                .filter(cron -> run.run().info().source().equals(InvalidWatch.SOURCE) && PhpScript.canRunIn(settings))
+                .filter(cron ->
+                        run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED && PhpScript.canRunIn(settings))
                 .map(cron -> cron.command().subList(0, cron.command().indexOf(IndexerSettings.UPDATE_VIEWS)))
                 .flatMap(command::interpreter);
     }

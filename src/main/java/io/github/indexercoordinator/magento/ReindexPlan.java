@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento;
 
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.run.RunPlan;
 import io.github.indexercoordinator.run.RunResult;
@@ -89,7 +90,7 @@ final class ReindexPlan implements RunPlan {
         return states.of(all)
                 .compose(known -> {
                     before = known.orElse(Map.of());
-                    required = known.filter(states -> run.run().info().source().equals(InvalidWatch.SOURCE))
+                    required = known.filter(states -> run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED)
                             .map(ReindexPlan::invalid);
                     // A reindex never marks a view as being worked on; cron does.
                     return command.telling() ? Future.succeededFuture(Map.of()) : states.ofViews(all);

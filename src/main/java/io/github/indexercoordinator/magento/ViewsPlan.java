@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.magento;
 
-import io.github.indexercoordinator.event.FrequentRuns;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.run.RunPlan;
 import io.github.indexercoordinator.run.RunResult;
 import io.github.indexercoordinator.run.RunStart;
@@ -52,7 +52,7 @@ final class ViewsPlan implements RunPlan {
         this.indexers = Set.copyOf(indexers);
         this.states = states;
         this.reported = reported;
-        viewsOnly = run.run().info().source().equals(FrequentRuns.SOURCE);
+        viewsOnly = run.run().info().origin() == TriggerOrigin.CHANGELOG;
     }
 
     @Override

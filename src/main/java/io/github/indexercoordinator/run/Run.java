@@ -101,7 +101,7 @@ final class Run implements Lease.Listener {
         host.onContext(plan.begin(), this::next);
         return over.future()
                 .onSuccess(free ->
-                        resources.outputs().end(start.id(), start.run().info().source()));
+                        resources.outputs().end(start.id(), start.run().info().origin()));
     }
 
     /** Ends its commands before their time; the run is owed then. */

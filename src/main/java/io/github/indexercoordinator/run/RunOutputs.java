@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.event.FrequentRuns;
 import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -45,11 +45,11 @@ public final class RunOutputs {
     }
 
     /** The run is over; the one that has been so for longest goes for it. */
-    synchronized void end(String runId, String source) {
+    synchronized void end(String runId, TriggerOrigin origin) {
         Output output = outputs.remove(runId);
         if (output != null) {
             output.over = true;
-            output.frequent = source.equals(FrequentRuns.SOURCE);
+            output.frequent = origin == TriggerOrigin.CHANGELOG;
             outputs.put(runId, output);
         }
         List<String> ended = outputs.entrySet().stream()

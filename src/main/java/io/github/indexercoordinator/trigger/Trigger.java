@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
@@ -31,6 +32,11 @@ public record Trigger(
 
     public Trigger(String indexer, Optional<String> id, String source, boolean broadcast) {
         this(indexer, id, source, broadcast, Optional.empty());
+    }
+
+    /** A trigger that this node raises itself, and whose origin selects how the run is handled. */
+    public static Trigger from(TriggerOrigin origin, String indexer, String id) {
+        return new Trigger(indexer, Optional.of(id), origin.source());
     }
 
     /** A retry, catch-up or dependent run. The id may be empty. */

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.trigger.TriggerRejection.Cause;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -70,8 +71,8 @@ public final class TriggerParser {
         if (from != null && !(from instanceof String)) {
             return rejected(Cause.MALFORMED, "\"source\" must be text, not " + PrintableText.excerpt(from.toString()));
         }
-        String origin = from == null ? source : PrintableText.excerpt((String) from);
-        return byValue(message.getValue("indexer"), Optional.ofNullable((String) id), origin);
+        String stored = from == null ? source : TriggerOrigin.callerSource(PrintableText.excerpt((String) from));
+        return byValue(message.getValue("indexer"), Optional.ofNullable((String) id), stored);
     }
 
     private ParsedTriggers parseJson(String text, String source) {

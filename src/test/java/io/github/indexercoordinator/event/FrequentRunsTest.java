@@ -13,7 +13,12 @@ final class FrequentRunsTest {
         RecentEvents recent = new RecentEvents(new EventJson("web1"), InstantSource.system());
         for (int run = 0; run <= 2 * Limits.EVENTS; run++) {
             recent.heard(JsonObject.of(
-                    "event", "released", "runId", "run" + run, "source", run == 0 ? "schedule" : FrequentRuns.SOURCE));
+                    "event",
+                    "released",
+                    "runId",
+                    "run" + run,
+                    "source",
+                    run == 0 ? "schedule" : TriggerOrigin.CHANGELOG.source()));
         }
         LiveEvent oldest = recent.oldestFirst().get(0);
         assertThat(recent.oldestFirst()).hasSize(Limits.EVENTS);
@@ -23,7 +28,8 @@ final class FrequentRunsTest {
 
     @Test
     void outputCannotImitateTheSource() {
-        String frequent = JsonObject.of("source", FrequentRuns.SOURCE).encode();
+        String frequent =
+                JsonObject.of("source", TriggerOrigin.CHANGELOG.source()).encode();
         assertThat(FrequentRuns.includes(frequent)).isTrue();
         assertThat(FrequentRuns.includes(JsonObject.of("output", frequent).encode()))
                 .isFalse();

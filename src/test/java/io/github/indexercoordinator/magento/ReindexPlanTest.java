@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
@@ -163,7 +164,7 @@ final class ReindexPlanTest {
 
     @Test
     void whoCameForWhatIsInvalidReindexesThatAlone() {
-        source = InvalidWatch.SOURCE;
+        source = TriggerOrigin.REINDEX_REQUIRED.source();
         states.put("stock", new IndexerState("invalid", "2026-11-30 09:00:00"));
         assertEquals(
                 List.of("bin/magento", "indexer:reindex", "stock"),
@@ -190,7 +191,7 @@ final class ReindexPlanTest {
 
     @Test
     void cronJobThatDiesAfterItsBuildIsRestartedOnce() {
-        source = InvalidWatch.SOURCE;
+        source = TriggerOrigin.REINDEX_REQUIRED.source();
         cronInterpreter = Optional.of(List.of("php8.3"));
         ReindexPlan plan = plan(RunInfo.NONE);
         assertThat(words(plan.begin().result())).startsWith("php8.3", "-r");

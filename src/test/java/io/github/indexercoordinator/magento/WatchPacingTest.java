@@ -2,7 +2,7 @@ package io.github.indexercoordinator.magento;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.indexercoordinator.event.FrequentRuns;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
@@ -24,7 +24,7 @@ final class WatchPacingTest {
         RunInfo run = new RunInfo(
                 "web1",
                 "id",
-                FrequentRuns.SOURCE,
+                TriggerOrigin.CHANGELOG.source(),
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",

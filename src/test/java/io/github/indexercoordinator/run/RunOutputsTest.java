@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.event.FrequentRuns;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.testing.VirtualTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +21,7 @@ class RunOutputsTest {
         outputs.begin("long").accept("of a long one");
         for (int run = 0; run <= Limits.OUTPUTS; run++) {
             outputs.begin("run" + run).accept("of " + run);
-            outputs.end("run" + run, "http");
+            outputs.end("run" + run, TriggerOrigin.ORDINARY);
         }
 
         assertEquals(Optional.of("of a long one\n"), outputs.of("long"));
@@ -35,7 +35,7 @@ class RunOutputsTest {
     void frequentRunsDoNotEvictOtherOutput() {
         for (int run = 0; run <= 2 * Limits.OUTPUTS; run++) {
             outputs.begin("run" + run).accept("line");
-            outputs.end("run" + run, run == 0 ? "schedule" : FrequentRuns.SOURCE);
+            outputs.end("run" + run, run == 0 ? TriggerOrigin.ORDINARY : TriggerOrigin.CHANGELOG);
         }
         assertThat(outputs.of("run0")).isPresent();
         assertThat(outputs.of("run1")).isEmpty();

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.trigger.TriggerRejection.Cause;
+import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TriggerParserTest {
     private final TriggerParser parser =
@@ -46,6 +49,17 @@ class TriggerParserTest {
                         "{\"indexer\":\"stock\",\"source\":\"cron\\nfaked\"}",
                         List.of(new Trigger("stock", Optional.empty(), "cron\\u000afaked"))),
                 Arguments.of(" ".repeat(Limits.MESSAGE_BYTES - 5) + "stock", List.of(plain("stock"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"changelog", "reindex-required", "retry"})
+    void callerCannotChooseAnOrigin(String source) {
+        Trigger trigger = parser.parse(JsonObject.of("indexer", "stock", "source", source), "http")
+                .triggers()
+                .get(0);
+
+        assertEquals("trigger:" + source, trigger.source());
+        assertEquals(TriggerOrigin.ORDINARY, TriggerOrigin.of(trigger.source()));
     }
 
     @ParameterizedTest

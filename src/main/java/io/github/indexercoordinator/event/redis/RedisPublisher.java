@@ -9,6 +9,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.FrequentRuns;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.event.redis.UntakenEvents.Numbered;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.LinkFailure.Kind;
@@ -135,7 +136,7 @@ public final class RedisPublisher implements EventPublisher {
 
     private String stream(CoordinatorEvent event, JsonObject text, String regular) {
         return event.indexer()
-                .filter(job -> FrequentRuns.SOURCE.equals(text.getValue("source")))
+                .filter(job -> TriggerOrigin.CHANGELOG.source().equals(text.getValue("source")))
                 .map(job -> FrequentRuns.stream(names.stream(), job))
                 .orElse(regular);
     }
