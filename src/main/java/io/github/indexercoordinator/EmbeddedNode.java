@@ -58,8 +58,8 @@ public final class EmbeddedNode {
     }
 
     private static NodeVerticle prepare(Path file) throws ConfigurationException, CommandStartException, IOException {
-        Configuration configuration =
-                ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess()).load(file);
+        MagentoInstallations shops = MagentoInstallations.ofProcess();
+        Configuration configuration = ConfigurationLoader.ofProcess(shops).load(file);
         configuration.warnings().forEach(LOG::warn);
         ThisUser.rootWarning().ifPresent(LOG::warn);
         Secret token = configuration.http().token();
@@ -69,7 +69,7 @@ public final class EmbeddedNode {
         }
         BootClock clock = SystemBootClock.ofThisHost();
         HostResources host = new HostResources(clock, Clock.systemUTC(), new GuardLauncher(GuardTools.find(), clock));
-        return new NodeVerticle(configuration, host, token);
+        return new NodeVerticle(configuration, host, token, ConfigurationLoader.ofProcess(shops.insisting()));
     }
 
     /** The port of the HTTP API and the dashboard, which is useful with {@code http.port: 0}. */

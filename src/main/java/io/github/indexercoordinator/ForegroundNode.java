@@ -14,7 +14,6 @@ import io.github.indexercoordinator.config.Version;
 import io.github.indexercoordinator.http.TokenFile;
 import io.github.indexercoordinator.log.LogSetup;
 import io.github.indexercoordinator.magento.MagentoInstallations;
-import io.github.indexercoordinator.magento.ShopMonitor;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.node.NodeVertx;
@@ -30,10 +29,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,15 +50,10 @@ final class ForegroundNode implements NodeRunner {
     // Closing Vert.x and the log, and leaving the JVM.
     private static final Duration EXIT_MARGIN = Duration.ofSeconds(20);
 
-    private enum Task {
-        RELOAD,
-        DISCOVER
-    }
-
     private final Callable<HostResources> hosts;
     private final ConfigurationSource source;
     private final CompletableFuture<Void> signalled = new CompletableFuture<>();
-    private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
+    private final Semaphore reloadRequests = new Semaphore(0);
     private volatile @Nullable Vertx working;
     private Set<String> handledSignals = Set.of();
 
@@ -80,7 +73,7 @@ final class ForegroundNode implements NodeRunner {
     public void prepare() {
         handledSignals = Signals.pass(signal -> {
             if (signal.name().equals("HUP")) {
-                tasks.add(Task.RELOAD);
+                reloadRequests.release();
                 return;
             }
             LOG.atInfo().addKeyValue("signal", signal.name()).log("stopping");
@@ -121,7 +114,9 @@ final class ForegroundNode implements NodeRunner {
         Vertx vertx = NodeVertx.start(host.metrics());
         working = vertx;
         try {
-            work(vertx, new NodeVerticle(configuration, host, token), configuration);
+            ConfigurationLoader discovery = ConfigurationLoader.ofProcess(
+                    MagentoInstallations.ofProcess().insisting());
+            work(vertx, new NodeVerticle(configuration, host, token, discovery), configuration);
         } finally {
             close(vertx);
         }
@@ -139,10 +134,6 @@ final class ForegroundNode implements NodeRunner {
     }
 
     private void work(Vertx vertx, NodeVerticle node, Configuration configuration) throws Exception {
-        vertx.eventBus()
-                .localConsumer(ShopMonitor.DISCOVER, message -> tasks.add(Task.DISCOVER))
-                .completion()
-                .await();
         String deployment =
                 vertx.deployVerticle(node).recover(ForegroundNode::explain).await();
         LOG.atInfo()
@@ -179,19 +170,13 @@ final class ForegroundNode implements NodeRunner {
         }
     }
 
-    /** Reloads after each SIGHUP, and asks Magento for its indexers on request. */
+    /** Reloads after each SIGHUP. Signals that arrive during a reload cause one more. */
     private void serveReloads(Reloader reloader) {
-        ConfigurationLoader discovery =
-                ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess().insisting());
         try {
             while (true) {
-                Task task = tasks.take();
-                tasks.removeIf(task::equals);
-                if (task == Task.RELOAD) {
-                    reloader.reload(source);
-                } else {
-                    reloader.rediscover(discovery);
-                }
+                reloadRequests.acquire();
+                reloadRequests.drainPermits();
+                reloader.reload(source);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

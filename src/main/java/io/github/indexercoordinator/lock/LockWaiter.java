@@ -60,7 +60,7 @@ public final class LockWaiter {
             yieldingSince = locks.readAt();
         }
         boolean yieldedEnough = locks.readAt().minus(yieldingSince).compareTo(RESERVATION_TTL) >= 0;
-        return yieldedEnough ? answer : new Answer(Decision.Kind.WAITS, ledger, /* news= */ false, List.of());
+        return yieldedEnough ? answer : new Answer(Decision.Kind.WAITS, ledger, /* mustBeStored= */ false, List.of());
     }
 
     /** Whether the last decision found the lock free but reserved. */

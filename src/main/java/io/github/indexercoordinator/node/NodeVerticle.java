@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
@@ -21,6 +22,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -36,7 +38,11 @@ public final class NodeVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
     private static final int MOST_INDEXER_THREADS = 8;
 
+    /** Held from reading the active configuration until its replacement is applied, so that no change is lost. */
+    final Object reloadLock = new Object();
+
     private final LiveConfiguration configuration;
+    private final Optional<ConfigurationLoader> discovery;
     private final HostResources host;
     private final Secret httpToken;
     private final Deque<String> sources = new ArrayDeque<>();
@@ -54,11 +60,30 @@ public final class NodeVerticle extends VerticleBase {
     private volatile int httpPort;
 
     /**
-     * Creates a node that starts when it is deployed.
+     * Creates a node that starts when it is deployed, and keeps the jobs of this configuration.
      *
      * @param httpToken required by the HTTP routes that change state or return output
      */
     public NodeVerticle(Configuration configuration, HostResources host, Secret httpToken) {
+        this(configuration, host, httpToken, Optional.empty());
+    }
+
+    /**
+     * Creates a node that also follows changes to Magento's indexers, if {@code magento.discover} is set.
+     *
+     * @param discovery evaluates the configuration's text again, so it needs the environment that first loaded it
+     */
+    public NodeVerticle(
+            Configuration configuration, HostResources host, Secret httpToken, ConfigurationLoader discovery) {
+        this(configuration, host, httpToken, Optional.of(discovery));
+    }
+
+    private NodeVerticle(
+            Configuration configuration,
+            HostResources host,
+            Secret httpToken,
+            Optional<ConfigurationLoader> discovery) {
+        this.discovery = discovery;
         this.configuration = new LiveConfiguration(configuration);
         this.host = host;
         this.httpToken = httpToken;
@@ -107,6 +132,7 @@ public final class NodeVerticle extends VerticleBase {
         return deployAll(node.notifiers(), new DeploymentOptions(), reporters)
                 .compose(deployed -> jobs.start())
                 .compose(deployed -> deploy(node.followUps, new DeploymentOptions(), followUps))
+                .compose(deployed -> deployAll(rediscovery(), new DeploymentOptions(), sources))
                 .compose(deployed -> deployAll(node.triggerSources(), new DeploymentOptions(), sources))
                 .compose(deployed -> deploy(http, new DeploymentOptions(), reporters))
                 .compose(deployed -> withSocket(node, socket -> socket.listen(node.triggers, context)))
@@ -119,6 +145,12 @@ public final class NodeVerticle extends VerticleBase {
                     warnAboutTimeZones();
                 })
                 .recover(failure -> stop().transform(stopped -> Future.failedFuture(failure)));
+    }
+
+    private List<Rediscovery> rediscovery() {
+        return discovery.stream()
+                .map(loader -> new Rediscovery(new Reloader(this, host.wallClock()), loader))
+                .toList();
     }
 
     private void warnAboutMissingStores() {

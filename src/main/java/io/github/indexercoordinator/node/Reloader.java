@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the configuration again and applies it to a running node. Blocks; use it from one thread outside Vert.x. */
+/** Reads the configuration again and applies it to a running node. Blocks; call it from outside Vert.x. */
 public final class Reloader {
     private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
 
@@ -33,6 +33,19 @@ public final class Reloader {
 
     /** Applies the file. If it is invalid, the active configuration stays and the errors are reported. */
     public void reload(ConfigurationSource source) {
+        synchronized (node.reloadLock) {
+            applyFile(source);
+        }
+    }
+
+    /** Applies changes to Magento's indexers, if {@code magento.discover} is set. */
+    public void rediscover(ConfigurationLoader loader) {
+        synchronized (node.reloadLock) {
+            applyIndexers(loader);
+        }
+    }
+
+    private void applyFile(ConfigurationSource source) {
         try {
             ReloadPlan plan =
                     ReloadPlan.of(live.current(), source.load(live.current().file()));
@@ -54,8 +67,7 @@ public final class Reloader {
         }
     }
 
-    /** Applies changes to Magento's indexers, if {@code magento.discover} is set. */
-    public void rediscover(ConfigurationLoader loader) {
+    private void applyIndexers(ConfigurationLoader loader) {
         Configuration active = live.current();
         if (active.magento().filter(MagentoSettings::discover).isEmpty()) {
             return;

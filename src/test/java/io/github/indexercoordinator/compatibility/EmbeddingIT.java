@@ -10,12 +10,15 @@ import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.magento.ShopMonitor;
 import io.github.indexercoordinator.testing.LogCapture;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -100,6 +103,42 @@ final class EmbeddingIT {
     }
 
     @Test
+    void newMagentoIndexerBecomesAJob() throws Exception {
+        Path shop = folder.resolve("shop");
+        installIndexer(shop, "price");
+        Path file = configuration("app", Setup.REDIS);
+        Files.writeString(file, "magento: { root: '" + shop + "', discover: true }\n", StandardOpenOption.APPEND);
+        // The node caches Magento's answer in the user's home directory.
+        String home = System.setProperty("user.home", folder.toString());
+        try {
+            answer(EmbeddedNode.start(application, file));
+        } finally {
+            System.setProperty("user.home", home);
+        }
+        assertThat(decision(application, "feed", "early")).isEqualTo("trigger-rejected");
+
+        installIndexer(shop, "feed");
+        application.eventBus().publish(ShopMonitor.DISCOVER, "");
+
+        eventually("the job runs", () -> decision(application, "feed", "late").equals("lock-won"));
+    }
+
+    private static void installIndexer(Path shop, String id) throws Exception {
+        Map<String, String> files = Map.of(
+                "app/etc/env.php", "<?php return ['db' => ['table_prefix' => '']];",
+                "app/etc/config.php", "<?php return ['modules' => ['A_B' => 1]];",
+                "app/code/A/B/etc/module.xml", "<config><module name='A_B'/></config>",
+                "app/code/A/B/etc/indexer.xml", "<config><indexer id='" + id + "'/></config>",
+                "bin/magento", "#!/bin/sh\nprintf '%-40s %s\\n' " + id + " Title\n");
+        for (Map.Entry<String, String> entry : files.entrySet()) {
+            Path file = shop.resolve(entry.getKey());
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, entry.getValue());
+        }
+        assertThat(shop.resolve("bin/magento").toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
     void anInvalidConfigurationFailsTheStart() throws Exception {
         Path file = Files.writeString(folder.resolve("invalid.yaml"), "lock: { ttl: soon }");
         assertThatThrownBy(() -> answer(EmbeddedNode.start(application, file)))
@@ -163,10 +202,13 @@ final class EmbeddingIT {
     }
 
     private static void trigger(Vertx vertx, String job, String id) {
-        JsonObject decision = answer(vertx.eventBus()
-                        .<JsonObject>request("indexer.trigger", JsonObject.of("indexer", job, "id", id)))
-                .body();
-        assertThat(decision.getString("event")).isEqualTo("lock-won");
+        assertThat(decision(vertx, job, id)).isEqualTo("lock-won");
+    }
+
+    private static String decision(Vertx vertx, String job, String id) {
+        return answer(vertx.eventBus().<JsonObject>request("indexer.trigger", JsonObject.of("indexer", job, "id", id)))
+                .body()
+                .getString("event");
     }
 
     private Path configuration(String node, Setup setup) throws Exception {

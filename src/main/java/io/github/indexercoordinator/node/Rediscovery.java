@@ -1,0 +1,52 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.magento.ShopMonitor;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Updates a node's jobs when {@link ShopMonitor} suspects that Magento's indexers have changed. Asking Magento can take
+ * half a minute, so it happens on a daemon thread, which delays neither Vert.x nor a shutdown.
+ */
+final class Rediscovery extends VerticleBase {
+    private final Reloader reloader;
+    private final ConfigurationLoader loader;
+    /** One request can wait. Further ones would find the same indexers. */
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            Rediscovery::daemon,
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    Rediscovery(Reloader reloader, ConfigurationLoader loader) {
+        this.reloader = reloader;
+        this.loader = loader;
+    }
+
+    private static Thread daemon(Runnable task) {
+        Thread thread = new Thread(task, "discovery");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    @Override
+    public Future<?> start() {
+        return vertx.eventBus()
+                .localConsumer(ShopMonitor.DISCOVER, request -> executor.execute(() -> reloader.rediscover(loader)))
+                .completion();
+    }
+
+    @Override
+    public Future<?> stop() {
+        executor.getQueue().clear();
+        executor.shutdown();
+        return Future.succeededFuture();
+    }
+}
