@@ -23,6 +23,7 @@
     <!-- Those that have a script of their own. -->
     <excluded.tests>slow</excluded.tests>
     <greenmail.version>2.1.13</greenmail.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.0</junit.version>
@@ -172,6 +173,12 @@
       <groupId>com.github.codemonstur</groupId>
       <artifactId>embedded-redis</artifactId>
       <version>${embedded-redis.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,0 +1,118 @@
+package io.github.indexercoordinator.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.filter.JavaDocLikeClassFilter;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.IOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks the types that docs/embedding.md declares as the Java API. */
+final class JavaApiIT {
+    private static final String ROOT = "io.github.indexercoordinator.";
+    private static final Pattern CODE = Pattern.compile("`([\\w.]+)`");
+    private static final Pattern TOP_LEVEL_TYPE = Pattern.compile(Pattern.quote(ROOT) + "([a-z]+\\.)*[A-Z]\\w*");
+
+    @Test
+    void signaturesOfSupportedTypesNameOnlyListedTypes() throws Exception {
+        Set<String> named = new TreeSet<>();
+        for (String type : listedTypes()) {
+            if (!opaqueTypes().contains(type)) {
+                signatures(Class.forName(type))
+                        .flatMap(signature -> TOP_LEVEL_TYPE.matcher(signature).results())
+                        .map(MatchResult::group)
+                        .forEach(named::add);
+            }
+        }
+        assertThat(named).contains(ROOT + "config.Configuration").isSubsetOf(listedTypes());
+    }
+
+    @Tag("slow")
+    @Test
+    void listedTypesAreCompatibleWithTheLastRelease() throws Exception {
+        List<JApiClass> compared = compare(Release.V0_2.jar(), Release.CURRENT_JAR);
+
+        assertThat(compared).extracting(JApiClass::getFullyQualifiedName).containsAll(listedTypes());
+        assertThat(incompatibilities(compared)).isEmpty();
+    }
+
+    @Tag("slow")
+    @Test
+    void removalsAreDetected() throws Exception {
+        // In this direction, the settings that were added since the release count as removed.
+        assertThat(incompatibilities(compare(Release.CURRENT_JAR, Release.V0_2.jar())))
+                .contains("NotifySettings$Mail");
+    }
+
+    private static List<JApiClass> compare(Path older, Path newer) throws IOException {
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        // The jars lack the compile-time annotations and the optional dependencies of their libraries.
+        options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
+        // A filter also matches the type's nested types.
+        listedTypes().forEach(type -> options.getFilters().getIncludes().add(new JavaDocLikeClassFilter(type)));
+        return new JarArchiveComparator(options)
+                .compare(new JApiCmpArchive(older.toFile(), "older"), new JApiCmpArchive(newer.toFile(), "newer"));
+    }
+
+    private static String incompatibilities(List<JApiClass> compared) {
+        List<JApiClass> broken = new ArrayList<>(compared);
+        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        Options report = Options.newDefault();
+        report.setOutputOnlyModifications(true);
+        return broken.isEmpty() ? "" : new StdoutOutputGenerator(report, broken).generate();
+    }
+
+    private static Stream<String> signatures(Class<?> type) {
+        Stream<String> members = Stream.concat(
+                        Arrays.stream(type.getDeclaredMethods()), Arrays.stream(type.getDeclaredConstructors()))
+                .filter(member -> Modifier.isPublic(member.getModifiers()))
+                .map(Executable::toGenericString);
+        return Stream.of(
+                        members,
+                        Arrays.stream(type.getFields()).map(Field::toGenericString),
+                        Arrays.stream(type.getGenericInterfaces()).map(Type::getTypeName),
+                        Arrays.stream(type.getDeclaredClasses())
+                                .filter(nested -> Modifier.isPublic(nested.getModifiers()))
+                                .flatMap(JavaApiIT::signatures))
+                .flatMap(signatures -> signatures);
+    }
+
+    private static List<String> listedTypes() throws IOException {
+        return typesInRows("|");
+    }
+
+    private static List<String> opaqueTypes() throws IOException {
+        return typesInRows("| Opaque");
+    }
+
+    private static List<String> typesInRows(String prefix) throws IOException {
+        return Files.readAllLines(Path.of("docs/embedding.md")).stream()
+                .dropWhile(line -> !line.equals("## Supported types"))
+                .filter(line -> line.startsWith(prefix))
+                .flatMap(row -> CODE.matcher(row).results())
+                .map(name -> ROOT + name.group(1))
+                .toList();
+    }
+}
