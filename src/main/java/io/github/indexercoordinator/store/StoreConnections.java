@@ -220,6 +220,10 @@ public final class StoreConnections {
 
     /** Closes the connections. Never fails. */
     public Future<Void> close() {
-        return locks.close();
+        // With Redlock, MySQL is connected without being a lock store.
+        Optional<MysqlLockStore> separate = mysql.filter(store -> addresses.redlock());
+        return Future.join(locks.close(), separate.map(MysqlLockStore::close).orElseGet(Future::succeededFuture))
+                .otherwiseEmpty()
+                .mapEmpty();
     }
 }
