@@ -45,14 +45,6 @@ final class StoreSession implements AutoCloseable {
         return new StoreSession(configuration, clock);
     }
 
-    /** One question in a session of its own; throws as {@link #open} and {@link #ask}. */
-    static <T> T once(Configuration configuration, BootClock clock, Function<Servers, Future<T>> questions)
-            throws Exception {
-        try (StoreSession session = open(configuration, clock)) {
-            return session.ask(questions);
-        }
-    }
-
     /**
      * Asks, and waits for the answer.
      *

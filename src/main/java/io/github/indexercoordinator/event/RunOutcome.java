@@ -25,12 +25,7 @@ public enum RunOutcome {
         return completed;
     }
 
-    /** Whether the run was cut short, and is to be repeated. */
-    public boolean cutShort() {
-        return this == LOCK_LOST || this == INTERRUPTED;
-    }
-
-    /** Whether this label names an outcome that is {@link #cutShort}. */
+    /** Whether this label names the outcome of a run that was cut short, and is repeated. */
     public static boolean isCutShort(String label) {
         return LOCK_LOST.label().equals(label) || INTERRUPTED.label().equals(label);
     }
@@ -38,14 +33,5 @@ public enum RunOutcome {
     /** The name in events and records, {@code timed-out}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    /**
-     * The outcome of this label.
-     *
-     * @throws IllegalArgumentException if there is none.
-     */
-    public static RunOutcome ofLabel(String label) {
-        return valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 }
