@@ -22,29 +22,31 @@ final class CachePurger
         $this->cleaner = $shop->objects->get(DeferredCacheCleaner::class);
     }
 
-    /** Holds purges back until collect() or purge() is called. */
+    /** Holds purges back until take() or purge() is called. */
     public function defer(): void
     {
         $this->deferred->start();
     }
 
-    /** @return list<string> the tags that await a purge */
-    public function collect(): array
+    /** @return list<string> the tags that await a purge, which Magento then no longer purges by itself */
+    public function take(): array
     {
         // Magento counts starts and commits. An exception skips commits, after which it would never purge again.
         while ($this->deferred->isActive()) {
             $this->deferred->commit();
         }
-        return array_values($this->context->getIdentities());
+        $tags = array_values($this->context->getIdentities());
+        $this->context->flush();
+        return $tags;
     }
 
-    /** @param array<string> $tags purged in addition to the collected tags */
+    /** @param array<string> $tags purged in addition to the tags that Magento has registered */
     public function purge(array $tags = []): void
     {
-        $collected = $this->collect();
-        if ($collected || $tags) {
+        $tags = array_values(array_unique([...$this->take(), ...$tags]));
+        if ($tags) {
             $this->cleaner->start();
-            $this->context->registerTags(array_values(array_diff($tags, $collected)));
+            $this->context->registerTags($tags);
             $this->cleaner->flush();
         }
     }

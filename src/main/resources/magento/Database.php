@@ -36,22 +36,51 @@ final class Database
      */
     public function ids(string $sql, array $ids = []): array
     {
-        $list = $ids ? implode(',', array_map('intval', $ids)) : 'NULL';
-        $found = $this->resource->getConnection()->fetchCol(str_replace('?', $list, $this->withTables($sql)));
+        $found = $this->resource->getConnection()->fetchCol($this->withIds($sql, $ids));
         return array_values(array_unique(array_map('intval', $found)));
     }
 
-    /** @param list<int> $ids */
-    public function insert(string $table, string $column, array $ids): void
+    /**
+     * @param array<int> $ids replace the ? in the statement
+     * @return list<array<string, mixed>>
+     */
+    public function rows(string $sql, array $ids): array
     {
-        foreach (array_chunk($ids, 10000) as $batch) {
-            $this->resource->getConnection()->insertArray($this->resource->getTableName($table), [$column], $batch);
+        return $this->resource->getConnection()->fetchAll($this->withIds($sql, $ids));
+    }
+
+    /**
+     * @param list<int|string> $values
+     * @return string the first column of the first row; empty if there is none
+     */
+    public function value(string $sql, array $values): string
+    {
+        return (string) ($this->resource->getConnection()->fetchCol($this->withTables($sql), $values)[0] ?? '');
+    }
+
+    /** @param list<array<string, mixed>> $rows all with the same columns */
+    public function insert(string $table, array $rows): void
+    {
+        foreach (array_chunk($rows, 10000) as $batch) {
+            $this->resource->getConnection()->insertMultiple($this->tableName($table), $batch);
         }
+    }
+
+    /** Adds the table prefix. Magento also abbreviates a name that would be too long. */
+    public function tableName(string $table): string
+    {
+        return $this->resource->getTableName($table);
+    }
+
+    /** @return list<string> the full names of the tables that start with the given text */
+    public function tablesStartingWith(string $start): array
+    {
+        return $this->resource->getConnection()->fetchCol('SHOW TABLES LIKE ?', [addcslashes($start, '_%') . '%']);
     }
 
     public function hasTable(string $table): bool
     {
-        return $this->resource->getConnection()->isTableExists($this->resource->getTableName($table));
+        return $this->resource->getConnection()->isTableExists($this->tableName($table));
     }
 
     /** Ends a transaction that a failed job left open. It would otherwise swallow all later writes. */
@@ -79,11 +108,17 @@ final class Database
         }
     }
 
+    /** @param array<int> $ids */
+    private function withIds(string $sql, array $ids): string
+    {
+        return str_replace('?', $ids ? implode(',', array_map('intval', $ids)) : 'NULL', $this->withTables($sql));
+    }
+
     private function withTables(string $sql): string
     {
         return (string) preg_replace_callback(
             '/\{(\w+)}/',
-            fn (array $name): string => $this->resource->getTableName($name[1]),
+            fn (array $name): string => $this->tableName($name[1]),
             $sql
         );
     }

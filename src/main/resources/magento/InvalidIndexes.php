@@ -49,7 +49,8 @@ final class InvalidIndexes
         }
         $started = time();
         $this->shop->database->setFlag($unpurged, ['since' => $started]);
-        $selection = new SelectedIndexers($this->shop->indexers(), $id);
+        RebuildCheckpoint::record($this->shop, [$id]);
+        $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
         $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
         $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
         $this->shop->database->setFlag($unpurged, []);

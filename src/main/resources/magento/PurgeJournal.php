@@ -4,98 +4,141 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron;
 
-use Magento\Framework\Mview\ViewInterface;
 use Throwable;
 
 /**
  * A write-ahead record of the view being updated and of the tags not yet purged. Magento keeps tags in memory only,
- * so without this record a killed process would leave stale pages behind.
+ * so without this record a killed process would leave stale pages behind. It also lets a short run purge only once,
+ * and lets category tags wait for a later run.
  */
 final class PurgeJournal
 {
     private const FLAG = 'purge';
     /** Keeps the record far below the column's 16 MB. */
     private const MAX_TAGS = 100000;
+    private const CATEGORY_TAG = '/^cat_c(_|$)/';
+    private const CATEGORY_INTERVAL = 60;
+    /** A run that takes longer than this many seconds also purges between views. */
+    private const SHORT_RUN = 10;
 
+    /** @var array<string, mixed> the record as the previous run left it */
+    private array $previous;
     /** @var list<string> */
-    private array $tags = [];
+    private array $tags;
     /** @var list<string> tags that were purged after the most recent index write */
     private array $fresh = [];
+    /** @var list<string> tags that were registered after this run's most recent purge */
+    private array $unpurged = [];
+    private int $categoriesPurgedAt;
+    private int $purgedAt;
+    private WalkerTables $walkerTables;
 
-    public function __construct(private Database $database, private CachePurger $purger)
+    /** @param bool $scheduled whether this run purges category tags even if that was done within the last minute */
+    public function __construct(private Shop $shop, private CachePurger $purger, private bool $scheduled)
     {
+        $this->previous = $shop->database->flag(self::FLAG);
+        $this->tags = $this->previous['tags'] ?? [];
+        $this->categoriesPurgedAt = $this->previous['categoriesPurgedAt'] ?? 0;
+        $this->purgedAt = $shop->now();
+        $this->walkerTables = new WalkerTables($shop);
     }
 
     /**
-     * Takes over the record of an interrupted run, and rewinds its view so that it registers its tags again.
+     * Takes over from an interrupted run. Its view repeats the update, and thereby registers its tags again.
      *
-     * @param array<string, ViewInterface> $views
+     * @param array<string, ViewQueue> $queues
      */
-    public function recover(array $views): void
+    public function recover(array $queues): void
     {
-        $record = $this->database->flag(self::FLAG);
-        if (isset($record['view'])) {
-            // The update may have included changes that arrived after its tags were predicted.
-            $log = isset($views[$record['view']]) ? $views[$record['view']]->getChangelog() : null;
-            if ($log !== null && $this->database->hasTable($log->getName())) {
-                $changed = $log->getList($record['version'], $log->getVersion());
-                array_push($record['tags'], ...(new PredictedTags($this->database))->of($record['view'], $changed));
-            }
-            $this->database->execute(
-                "UPDATE {mview_state} SET status = 'idle', version_id = LEAST(version_id, CAST(? AS UNSIGNED))"
-                    . " WHERE view_id = ? AND status <> 'suspended'",
-                [$record['version'], $record['view']]
-            );
-            echo "{$record['view']}: resuming an interrupted update\n";
-        }
-        if (!$record) {
+        if (!isset($this->previous['view'])) {
             return;
         }
-        try {
-            $this->commit($record['tags']);
-        } catch (Throwable $error) {
-            // A cache that is down must not stop indexing. close() purges again, and fails the run if it cannot.
-            $this->fresh = [];
-            echo "cannot complete the pending purges yet: {$error->getMessage()}\n";
+        ['view' => $view, 'version' => $version] = $this->previous;
+        echo "$view: resuming an interrupted update\n";
+        $predicted = [];
+        if (isset($queues[$view]) && $queues[$view]->log->exists()) {
+            // The update may have included changes that arrived after its tags were predicted.
+            $predicted = (new PredictedTags($this->shop->database))->of($view, $queues[$view]->log->entities($version));
+            $queues[$view]->repeatAfter($version);
         }
+        $this->walkerTables->dropExcept($view, $this->previous['tables'] ?? []);
+        $this->shop->resetView($view);
+        $this->commit([...$this->tags, ...$predicted]);
+        // The same view may kill this run too, before it reaches close().
+        $this->purgeEarly(withCategories: $this->categoriesAreDue());
     }
 
     /** @param list<string> $predicted tags to purge if the update is interrupted */
     public function begin(string $view, int $version, array $predicted): void
     {
-        $this->save([...$this->tags, ...$predicted], ['view' => $view, 'version' => $version]);
+        if ($this->shop->now() - $this->purgedAt > self::SHORT_RUN) {
+            $this->purgeEarly();
+        }
+        $update = ['view' => $view, 'version' => $version, 'tables' => $this->walkerTables->of($view)];
+        $this->save([...$this->tags, ...$predicted], $update);
         $this->purger->defer();
     }
 
     /**
-     * Records and purges the tags of the update that has just ended.
+     * Records the tags of the update that has just ended.
      *
      * @param list<string> $additional purged along with the tags that Magento registered
      */
     public function commit(array $additional): void
     {
-        $this->fresh = [...$this->purger->collect(), ...$additional];
-        $this->tags = array_values(array_unique([...$this->tags, ...$this->fresh]));
+        $registered = [...$this->purger->take(), ...$additional];
+        $this->fresh = [];
+        $this->unpurged = [...$this->unpurged, ...$registered];
+        $this->tags = array_values(array_unique([...$this->tags, ...$registered]));
         $this->save($this->tags);
-        $this->purger->purge($additional);
     }
 
-    /** Purges earlier tags again: a page rendered between two views may show data from the later view's old index. */
+    /** Purges what should not wait for the slow work that follows. */
+    public function purgeEarly(bool $withCategories = false): void
+    {
+        $tags = $withCategories ? $this->unpurged : preg_grep(self::CATEGORY_TAG, $this->unpurged, PREG_GREP_INVERT);
+        $this->unpurged = [];
+        $this->purgedAt = $this->shop->now();
+        try {
+            $this->purger->purge($tags);
+            $this->fresh = [...$this->fresh, ...$tags];
+        } catch (Throwable $error) {
+            // A cache that is down must not stop indexing. close() purges again, and fails the run if it cannot.
+            echo "cannot complete the pending purges yet: {$error->getMessage()}\n";
+        }
+    }
+
+    /** Also repeats early purges: a page rendered between two views may show data from the later view's old index. */
     public function close(): void
     {
-        $this->purger->purge(array_diff($this->tags, $this->fresh));
-        $this->database->setFlag(self::FLAG, []);
+        $categories = preg_grep(self::CATEGORY_TAG, $this->tags);
+        $due = $this->categoriesAreDue();
+        $held = $due ? [] : array_values($categories);
+        $this->purger->purge(array_diff($this->tags, $this->fresh, $held));
+        if ($due && $categories) {
+            $this->categoriesPurgedAt = $this->shop->now();
+        }
+        if ($held !== $this->tags) {
+            $this->save($held);
+        }
+    }
+
+    private function categoriesAreDue(): bool
+    {
+        // The timestamp may come from a server whose clock is ahead.
+        return $this->scheduled || abs($this->shop->now() - $this->categoriesPurgedAt) >= self::CATEGORY_INTERVAL;
     }
 
     /**
      * @param list<string> $tags
-     * @param array{view?: string, version?: int} $update
+     * @param array{view?: string, version?: int, tables?: list<string>} $update
      */
     private function save(array $tags, array $update = []): void
     {
         if (count($tags) > self::MAX_TAGS) {
             $tags = array_values(array_unique(preg_replace('/^(cat_[pc])_\d+$/', '$1', $tags)));
         }
-        $this->database->setFlag(self::FLAG, ['tags' => $tags] + $update);
+        $record = ['tags' => $tags, 'categoriesPurgedAt' => $this->categoriesPurgedAt];
+        $this->shop->database->setFlag(self::FLAG, $record + $update);
     }
 }

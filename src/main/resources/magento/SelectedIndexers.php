@@ -6,21 +6,21 @@ namespace IndexerCoordinator\Cron;
 
 use Magento\Framework\Indexer\ConfigInterface;
 
-/** Limits Magento's reindex job to one indexer and the indexers that share its index. */
+/** Limits Magento's reindex job to some indexers. */
 final class SelectedIndexers implements ConfigInterface
 {
-    /** @param array<string, array<string, mixed>> $all */
-    public function __construct(private array $all, private string $selected)
+    /**
+     * @param array<string, array<string, mixed>> $all
+     * @param list<string> $selected
+     */
+    public function __construct(private array $all, private array $selected)
     {
     }
 
     /** @return array<string, array<string, mixed>> */
     public function getIndexers(): array
     {
-        $shared = $this->all[$this->selected]['shared_index'] ?? null;
-        return $shared
-            ? array_filter($this->all, fn (array $indexer): bool => ($indexer['shared_index'] ?? null) === $shared)
-            : [$this->selected => $this->all[$this->selected]];
+        return array_intersect_key($this->all, array_flip($this->selected));
     }
 
     /** @return array<string, mixed> */

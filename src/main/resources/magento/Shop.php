@@ -16,6 +16,7 @@ use Magento\Framework\Indexer\ConfigInterface as IndexerConfig;
 use Magento\Framework\Indexer\IndexerInterface;
 use Magento\Framework\ObjectManager\ConfigLoaderInterface;
 use Magento\Framework\ObjectManagerInterface;
+use Magento\Framework\Stdlib\DateTime\DateTime;
 use Psr\Log\LoggerInterface;
 use RuntimeException;
 use Throwable;
@@ -78,6 +79,26 @@ final class Shop
         return $this->objects->create(IndexerInterface::class)->load($id);
     }
 
+    /** @return list<string> the indexers that a view belongs to; usually one */
+    public function indexersOf(string $view): array
+    {
+        return array_keys(array_filter($this->indexers(), fn (array $indexer): bool => $indexer['view_id'] === $view));
+    }
+
+    /** @return list<string> an indexer and those that share its index, which Magento rebuilds along with it */
+    public function sharingIndex(string $id): array
+    {
+        $shared = $this->indexers()[$id]['shared_index'] ?? null;
+        $shares = fn (array $indexer): bool => ($indexer['shared_index'] ?? null) === $shared;
+        return $shared ? array_keys(array_filter($this->indexers(), $shares)) : [$id];
+    }
+
+    public function isRebuilding(string $id): bool
+    {
+        $statuses = array_map(fn (string $id): string => $this->indexer($id)->getStatus(), $this->sharingIndex($id));
+        return in_array('working', $statuses, true);
+    }
+
     /** Invalidates one indexer if it is valid. Magento's invalidate() would also reset its neighbors. */
     public function invalidate(string $id): void
     {
@@ -85,6 +106,19 @@ final class Shop
         if ($indexer->isValid()) {
             $indexer->getState()->setStatus('invalid')->save();
         }
+    }
+
+    /** Removes the "working" status that our own interrupted update has left on a view. */
+    public function resetView(string $view): void
+    {
+        $sql = "UPDATE {mview_state} SET status = 'idle' WHERE view_id = ? AND status = 'working'";
+        $this->database->execute($sql, [$view]);
+    }
+
+    /** The current Unix time. */
+    public function now(): int
+    {
+        return $this->objects->get(DateTime::class)->gmtTimestamp();
     }
 
     /** @return array<string, array<string, string>> the jobs of the index group by code */

@@ -7,49 +7,96 @@ namespace IndexerCoordinator\Cron;
 use Magento\Catalog\Model\Indexer\Product\Price\DimensionCollectionFactory;
 use Magento\Catalog\Model\Indexer\Product\Price\TableMaintainer;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
-use Magento\Framework\Mview\ViewInterface;
 
-/** Queues entities again for views that indexed them from outdated data. Magento's cron leaves them stale. */
+/**
+ * Queues entities again for views that indexed them from outdated data. Magento's cron leaves them stale.
+ *
+ * An entity is outdated in a view if one of the view's sources had not indexed it yet. It is queued again as soon as
+ * the source has done so, by an update or by a rebuild.
+ */
 final class ViewDependencies
 {
     private const STOCK = 'cataloginventory_stock';
+    /** If more entities are outdated in a view, it repeats everything that its sources index. */
+    private const MAX_OUTDATED = 20000;
 
-    /** @var array<string, list<string>> the views that each view reads from; Magento omits the first pair */
-    private array $sources = ['catalog_product_price' => [self::STOCK]];
+    /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these two */
+    private array $sources = ['catalog_product_price' => [self::STOCK, 'catalogrule_product']];
 
-    /** @param array<string, ViewInterface> $views */
-    public function __construct(private Shop $shop, private array $views)
+    /** @param array<string, ViewQueue> $queues */
+    public function __construct(private Shop $shop, private array $queues)
     {
         $dependencies = $shop->objects->get(DependencyInfoProviderInterface::class);
         $indexers = $shop->indexers();
         foreach ($indexers as $id => $indexer) {
-            foreach (array_intersect($dependencies->getIndexerIdsToRunBefore($id), array_keys($indexers)) as $source) {
+            $declared = array_intersect($dependencies->getIndexerIdsToRunBefore($id), array_keys($indexers));
+            foreach (array_merge(...array_map($shop->sharingIndex(...), $declared)) as $source) {
                 $this->sources[$indexer['view_id']][] = $indexers[$source]['view_id'];
             }
         }
     }
 
-    /** @return array<string, ViewInterface> */
-    public function dependents(string $source): array
+    /**
+     * Must be called before the rows are acknowledged, so that a killed run repeats it.
+     *
+     * @param list<int> $entities the ids that the view has just indexed
+     * @param list<string> $except dependents that need no requeuing
+     */
+    public function indexed(ViewQueue $queue, array $entities, array $except = []): void
     {
-        return array_filter(
-            $this->views,
-            fn (ViewInterface $view): bool => in_array($source, $this->sources[$view->getId()] ?? [], true)
-        );
+        $queue->record->outdated = $this->outdated($queue, $entities);
+        $mispriced = $queue->id === self::STOCK ? $this->mispriced($entities) : [];
+        foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
+            // A view without a changelog reports its own failure.
+            if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
+                $this->requeue($dependent, $entities, $mispriced);
+            }
+        }
     }
 
-    /** @param list<int> $changed the ids that the source view has just indexed */
-    public function requeue(string $source, array $changed): void
+    /**
+     * @param list<int> $indexed
+     * @return list<int>|null null if there are too many
+     */
+    private function outdated(ViewQueue $queue, array $indexed): ?array
     {
-        $mispriced = $source === self::STOCK ? $this->mispriced($changed) : [];
-        foreach ($this->dependents($source) as $id => $view) {
-            $log = $view->getChangelog();
-            if (!$this->shop->database->hasTable($log->getName())) {
-                continue; // That view reports its own failure.
+        $candidates = $queue->record->outdated === null ? null : [...$queue->record->outdated, ...$indexed];
+        $waiting = [];
+        foreach (array_intersect_key($this->queues, array_flip($this->sources[$queue->id] ?? [])) as $source) {
+            if ($source->record->outdated === null) {
+                return self::limited($candidates);
             }
-            $indexed = $log->getList(0, (int) $view->getState()->loadByView($id)->getVersionId());
-            $stale = array_values(array_unique([...$mispriced, ...array_intersect($changed, $indexed)]));
-            $this->shop->database->insert($log->getName(), $log->getColumnName(), $stale);
+            $unprocessed = $source->log->exists() ? $source->unprocessed() : [];
+            $waiting = [...$waiting, ...$source->record->outdated, ...$unprocessed];
+        }
+        return self::limited(array_intersect($candidates ?? $waiting, $waiting));
+    }
+
+    /**
+     * @param array<int>|null $ids
+     * @return list<int>|null
+     */
+    private static function limited(?array $ids): ?array
+    {
+        $distinct = array_keys(array_flip($ids ?? []));
+        return $ids === null || count($distinct) > self::MAX_OUTDATED ? null : $distinct;
+    }
+
+    /**
+     * @param list<int> $indexed the ids that the source has just indexed
+     * @param list<int> $mispriced
+     */
+    private function requeue(ViewQueue $dependent, array $indexed, array $mispriced): void
+    {
+        $stale = [...$mispriced, ...array_intersect($indexed, $dependent->record->outdated ?? $indexed)];
+        if (RebuildCheckpoint::find($this->shop->database, $dependent->id) !== null) {
+            // The rebuild will cover the dependent's own rows, although it may have read the source too early.
+            $stale = [...$stale, ...array_intersect($indexed, $dependent->unprocessed())];
+        } elseif ($stale) {
+            $stale = array_diff($stale, $dependent->unprocessed());
+        }
+        if ($stale) {
+            $dependent->requeue(array_values(array_unique($stale)));
         }
     }
 

@@ -12,12 +12,9 @@ Shop::run(static function (Shop $shop): bool {
         [$indexer, $limit] = explode('=', $argument);
         $limits[$indexer] = (int) $limit;
     }
-    if (in_array('--views-only', $arguments, true)) {
-        return !(new ViewUpdater($shop, $limits))->update(retryDelays: [0]);
+    $scheduled = !in_array('--views-only', $arguments, true);
+    if ($scheduled) {
+        (new ShopReport($shop))->publish();
     }
-    (new ShopReport($shop))->publish();
-    $updater = new ViewUpdater($shop, $limits);
-    $failed = $updater->update(retryDelays: [1, 1]);
-    $updater->cleanChangelogs($failed);
-    return !$failed;
+    return (new ViewsRun($shop, new BacklogLimits($shop, $limits), $scheduled))->run();
 });

@@ -17,6 +17,7 @@ final class Application
         'second' => ['instance' => 'Jobs', 'method' => 'second', 'config_path' => 'schedule-second'],
     ];
     private const VIEWS = 'Magento\Framework\Mview\View\CollectionInterface';
+    private const WALKER = 'Magento\Framework\Mview\View\ChangeLogBatchWalker';
 
     private Storage $storage;
     private Cache $cache;
@@ -63,14 +64,19 @@ final class Application
             'LockManagerInterface' => new Stub(lock: true, unlock: true),
             'ResourceConnection' => $this->storage->resource(),
             'FlagManager' => $this->storage->flags(),
-            'CacheContext', 'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->service(),
+            'Monolog' => $this->storage->logger(),
+            'DateTime' => new Stub(gmtTimestamp: fn () => (int) Storage::setting('time') ?: time()),
+            'CacheContext' => $this->cache->context(),
+            'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->cleaner(),
+            'ChangeLogBatchWalker' => new Walker($this->storage),
             'IndexerInterface' => new Stub(load: $this->indexing->indexer(...)),
             'CollectionInterface' => new Stub(getItemsByColumnValue: array_map(
                 $this->indexing->view(...),
                 array_column(Indexing::INDEXERS, 'view_id')
             )),
             'DependencyInfoProviderInterface' => new Stub(
-                getIndexerIdsToRunBefore: fn ($id) => Indexing::INDEXERS[$id]['dependencies'] ?? [],
+                getIndexerIdsToRunBefore: fn ($id) => Indexing::INDEXERS[$id]['dependencies']
+                    ?? array_filter([Storage::setting("source-of-$id")]),
                 getIndexerIdsToRunAfter: fn ($id) => $id === 'catalogrule_rule' ? ['catalog_product_price'] : [],
             ),
             'DimensionCollectionFactory' => new Stub(create: [['ws1']]),
@@ -85,8 +91,11 @@ final class Application
     {
         $views = fn () => $this->make(self::VIEWS)->getItemsByColumnValue('group', 'indexer');
         return new Stub(
-            update: fn () => $this->cache->around(fn () => array_map($this->indexing->update(...), $views())),
-            clean: fn () => array_map(fn ($view) => Storage::trace("clean {$view->getId()}"), $views()),
+            update: fn () => $this->cache->around(fn () => array_map(
+                fn ($view) => $this->indexing->update($view, $this->make(self::WALKER)),
+                $views()
+            )),
+            clean: fn () => array_map($this->indexing->clean(...), $views()),
             reindex: fn () => $this->cache->around(
                 fn () => array_map($this->indexing->rebuildIfInvalid(...), $processor->indexers())
             ),

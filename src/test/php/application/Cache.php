@@ -29,14 +29,21 @@ final class Cache
         $this->flush();
     }
 
-    public function service(): Stub
+    public function context(): Stub
+    {
+        return new Stub(
+            getIdentities: fn () => $this->depth > 0 ? [] : $this->tags,
+            registerTags: $this->register(...),
+            flush: fn () => $this->tags = [],
+        );
+    }
+
+    public function cleaner(): Stub
     {
         return new Stub(
             start: fn () => $this->depth++,
             commit: fn () => $this->depth--,
             isActive: fn () => $this->depth > 0,
-            getIdentities: fn () => $this->depth > 0 ? [] : $this->tags,
-            registerTags: $this->register(...),
             flush: $this->flush(...),
         );
     }
@@ -45,6 +52,7 @@ final class Cache
     {
         if (--$this->depth === 0 && $this->tags) {
             $this->storage->fault('purge');
+            Storage::trace('PURGE');
             array_map(fn ($tag) => Storage::trace("purge $tag"), $this->tags);
             $this->tags = [];
         }

@@ -14,6 +14,11 @@ final class Indexing
         'customer_grid' => ['view_id' => 'grid_view'],
     ];
 
+    private const BATCH_SIZE = 1000;
+
+    /** @var array<string, int> by view, the version that its state object holds */
+    private array $loadedVersions = [];
+
     public function __construct(private Storage $storage, private Cache $cache)
     {
     }
@@ -27,6 +32,7 @@ final class Indexing
         $status = $abandoned ? 'invalid' : $column('status') ?? 'invalid';
         return new Stub(
             getTitle: $id,
+            getView: fn () => $this->view(self::INDEXERS[$id]['view_id']),
             getStatus: $status,
             isValid: $status === 'valid',
             isInvalid: $status === 'invalid',
@@ -48,7 +54,10 @@ final class Indexing
             getId: $id,
             isEnabled: fn () => $column('mode') === 'enabled',
             isIdle: fn () => $column('status') === 'idle',
-            getState: new Stub(loadByView: new Stub(getVersionId: fn () => (int) $column('version_id'))),
+            getState: new Stub(
+                loadByView: new Stub(getVersionId: fn () => $this->loadedVersions[$id] = (int) $column('version_id')),
+                getVersionId: fn () => $this->loadedVersions[$id],
+            ),
             getChangelog: new Stub(
                 getName: "{$id}_cl",
                 getColumnName: 'entity_id',
@@ -60,38 +69,68 @@ final class Indexing
         );
     }
 
+    /** Like Magento, moves the view to the highest committed version, even if the rebuild then fails. */
     public function rebuildIfInvalid(string $id): void
     {
-        if ($this->indexer($id)->isInvalid()) {
+        if (!$this->indexer($id)->isInvalid()) {
+            return;
+        }
+        $view = $this->indexer($id)->getView();
+        $this->setStatus($id, 'working');
+        if ($view->isEnabled()) {
+            $this->setView($view, "status = 'suspended', version_id = {$view->getChangelog()->getVersion()}");
+        }
+        $status = 'invalid';
+        try {
             $this->storage->fault("rebuild-$id");
             Storage::trace("rebuild $id");
             $this->cache->register(["all_$id"]);
-            $this->setStatus($id, 'valid');
+            $status = 'valid';
+        } finally {
+            $this->storage->query('ROLLBACK');
+            $this->setStatus($id, $status);
+            $this->setView($view, "status = 'idle'");
         }
     }
 
-    public function update(Stub $view): void
+    public function update(Stub $view, Walker $walker): void
     {
         $id = $view->getId();
-        if ($this->indexer($id)->getStatus() === 'suspended') {
+        if ($this->indexer($id)->getStatus() === 'suspended' || !$view->isIdle()) {
             return;
         }
-        $head = $view->getChangelog()->getVersion();
-        $changed = $view->getChangelog()->getList($view->getState()->loadByView()->getVersionId(), $head);
-        $set = fn ($change) => $this->storage->query(
-            "UPDATE m2_mview_state SET $change, updated = UTC_TIMESTAMP() WHERE view_id = '$id'"
-        );
-        $set("status = 'working'");
+        $this->storage->fault("before-$id");
+        $log = $view->getChangelog();
+        $head = $log->getVersion();
+        $from = $view->getState()->getVersionId();
+        $this->setView($view, "status = 'working'");
         try {
-            $this->cache->around(function () use ($id, $changed): void {
-                array_map(fn ($entity) => $this->index($id, $entity), $changed);
+            $this->cache->around(function () use ($id, $log, $from, $head, $walker): void {
+                while ($from < $head && $changed = $walker->walk($log, $from, $head, self::BATCH_SIZE)) {
+                    array_map(fn ($entity) => $this->index($id, $entity), $changed);
+                    $from += self::BATCH_SIZE;
+                }
                 $this->storage->fault($id);
             });
         } finally {
-            $set("status = 'idle'");
+            $this->setView($view, "status = 'idle'");
         }
-        $set("version_id = $head");
+        $this->setView($view, "version_id = $head");
+        $this->loadedVersions[$id] = $head;
         $this->storage->fault("after-$id");
+    }
+
+    public function clean(Stub $view): void
+    {
+        $version = $view->getState()->loadByView()->getVersionId();
+        $this->storage->query("DELETE FROM m2_{$view->getId()}_cl WHERE version_id < $version");
+    }
+
+    private function setView(Stub $view, string $change): void
+    {
+        $this->storage->query(
+            "UPDATE m2_mview_state SET $change, updated = UTC_TIMESTAMP() WHERE view_id = '{$view->getId()}'"
+        );
     }
 
     private function index(string $view, int $entity): void
@@ -111,6 +150,8 @@ final class Indexing
 
     private function setStatus(string $id, string $status): void
     {
-        $this->storage->query("UPDATE m2_indexer_state SET status = '$status' WHERE indexer_id = '$id'");
+        $this->storage->query(
+            "UPDATE m2_indexer_state SET status = '$status', updated = UTC_TIMESTAMP() WHERE indexer_id = '$id'"
+        );
     }
 }

@@ -11,6 +11,8 @@ use RuntimeException;
 final class Storage
 {
     private PDO $database;
+    /** @var list<callable> */
+    private array $logProcessors = [];
 
     public function __construct()
     {
@@ -38,10 +40,24 @@ final class Storage
             getTransactionLevel: fn () => (int) $this->database->inTransaction(),
             rollBack: fn () => $this->query('ROLLBACK'),
             isTableExists: fn ($table) => (bool) $this->query('SHOW TABLES LIKE ?', [$table]),
-            insertArray: fn ($table, $columns, $ids) => $this->query(
-                "INSERT INTO $table ($columns[0]) VALUES (" . implode('), (', $ids) . ')'
-            ),
+            fetchAll: fn ($sql) => $this->database->query($sql)->fetchAll(PDO::FETCH_ASSOC),
+            insertMultiple: $this->insert(...),
         ));
+    }
+
+    /** @param non-empty-list<array<string, mixed>> $rows */
+    private function insert(string $table, array $rows): void
+    {
+        $columns = implode(', ', array_keys($rows[0]));
+        $tuple = '(' . implode(', ', array_fill(0, count($rows[0]), '?')) . ')';
+        $tuples = implode(', ', array_fill(0, count($rows), $tuple));
+        $this->query("INSERT INTO $table ($columns) VALUES $tuples", array_merge(...array_map('array_values', $rows)));
+    }
+
+    /** Stands in for Magento's logger. */
+    public function logger(): Stub
+    {
+        return new Stub(pushProcessor: fn ($processor) => $this->logProcessors[] = $processor);
     }
 
     public function flags(): Stub
@@ -64,23 +80,36 @@ final class Storage
         return is_file("var/$name") ? file_get_contents("var/$name") : '';
     }
 
-    /** Injects the fault that is set for a point. Only "always-throw" applies more than once. */
+    /** Injects the fault that is set for a point. Faults that start with "always" apply more than once. */
     public function fault(string $point): void
     {
         $fault = self::setting("fault-$point");
+        if ($fault === 'hold') {
+            self::trace("hold $point");
+        }
         while ($fault === 'hold' && self::setting('release') === '') {
             usleep(20000);
         }
         if ($fault === '' || $fault === 'hold') {
             return;
         }
-        if ($fault !== 'always-throw') {
+        if (!str_starts_with($fault, 'always')) {
             unlink("var/fault-$point");
+        }
+        if ($fault === 'slow') {
+            file_put_contents('var/time', (int) self::setting('time') + 30);
+            return;
+        }
+        if ($fault === 'logged-timeout') {
+            // Like the catalog rule indexer, which throws an exception without the cause.
+            $record = ['message' => 'General error: 1205 Lock wait timeout exceeded; try restarting transaction'];
+            array_map(fn ($processor) => $processor($record), $this->logProcessors);
         }
         $this->query('START TRANSACTION');
         match ($fault) {
             'kill' => posix_kill(getmypid(), SIGKILL),
             'exit' => exit(0),
+            'deadlock', 'always-deadlock' => throw new RuntimeException('1213 Deadlock found when trying to get lock'),
             default => throw new RuntimeException("injected at $point"),
         };
     }

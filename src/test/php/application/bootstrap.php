@@ -13,7 +13,11 @@ spl_autoload_register(static function (string $class): void {
         require __DIR__ . "/$name.php";
         return;
     }
+    if ($name === 'IdsContext') {
+        return; // The walker is that of Magento 2.4.6.
+    }
     class_alias(match ($name) {
+        'ChangeLogBatchWalker' => Walker::class,
         'Bootstrap', 'ErrorHandler' => Application::class,
         'CollectionInterface', 'ConfigInterface' => AnyInterface::class,
         default => Stub::class,

@@ -8,6 +8,8 @@ import io.github.indexercoordinator.run.RunStart;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -38,25 +40,37 @@ public record MagentoPlans(
             return new ExtensionJobsPlan(settings.command());
         }
         return ReindexCommand.in(settings.command())
-                .<RunPlan>map(command -> new ReindexPlan(
-                        run,
-                        command,
-                        current.related(settings.id()),
-                        current.configuration()::reindexes,
-                        current::lastRuns,
-                        states,
-                        cronInterpreter(run, settings, command, current),
-                        clock,
-                        random))
+                .map(command -> reindex(run, settings, command, current, states))
                 .orElseGet(() -> RunPlan.of(settings.command()));
     }
 
-    /** The PHP command for a run that stands in for Magento's cron; empty if the configured command is used. */
-    private static Optional<List<String>> cronInterpreter(
-            RunStart run, IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
+    private RunPlan reindex(
+            RunStart run, IndexerSettings settings, ReindexCommand command, ShopJobs current, IndexerStates states) {
+        Optional<List<String>> php = interpreter(settings, command, current);
+        boolean replacesCron = run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED;
+        RunPlan plan = new ReindexPlan(
+                run,
+                command,
+                current.related(settings.id()),
+                current.configuration()::reindexes,
+                current::lastRuns,
+                states,
+                replacesCron ? php : Optional.empty(),
+                clock,
+                random);
+        // The script that replaces cron records its own checkpoints.
+        if (php.isEmpty() || replacesCron || !command.telling()) {
+            return plan;
+        }
+        Set<String> rebuilt = new TreeSet<>(command.ids());
+        command.ids().forEach(id -> rebuilt.addAll(current.configuration().reindexes(id)));
+        return new CheckpointPlan(PhpScript.BEFORE_REINDEX.command(php.get(), rebuilt), plan);
+    }
+
+    /** The PHP command with which this job can run the scripts of {@code indexCron}; empty if it cannot. */
+    private static Optional<List<String>> interpreter(IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
         return jobs.indexCron()
-                .filter(cron ->
-                        run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED && PhpScript.canRunIn(settings))
+                .filter(cron -> PhpScript.canRunIn(settings))
                 .map(cron -> cron.command().subList(0, cron.command().indexOf(IndexerSettings.UPDATE_VIEWS)))
                 .flatMap(command::interpreter);
     }

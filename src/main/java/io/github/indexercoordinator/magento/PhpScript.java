@@ -16,8 +16,12 @@ import java.util.stream.Stream;
 enum PhpScript {
     UPDATE_VIEWS(
             IndexerSettings.UPDATE_VIEWS,
-            "ExtensionJobs ShopReport PredictedTags PurgeJournal SelectedViews ViewDependencies ViewUpdater"),
-    REINDEX_INVALID("reindex-invalid.php", "SelectedIndexers InvalidIndexes"),
+            "ExtensionJobs ShopReport PredictedTags WalkerTables PurgeJournal SelectedViews CompleteBatches VersionSet"
+                    + " ChangelogTable ViewRecord ViewQueue ViewDependencies RebuildCheckpoint CompletedRebuilds"
+                    + " BacklogLimits LockWaits ViewUpdater ViewsRun"),
+    BEFORE_REINDEX("before-reindex.php", "VersionSet ChangelogTable RebuildCheckpoint"),
+    REINDEX_INVALID(
+            "reindex-invalid.php", "VersionSet ChangelogTable RebuildCheckpoint SelectedIndexers InvalidIndexes"),
     EXTENSION_JOBS(IndexerSettings.EXTENSION_JOBS, "ExtensionJobs");
 
     private static final String BOOTSTRAP = "app/bootstrap.php";

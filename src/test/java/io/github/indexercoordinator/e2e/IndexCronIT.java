@@ -96,7 +96,7 @@ final class IndexCronIT {
                 () -> node.http("GET", "/api/history?indexer=" + CRON).body().contains("succeeded"));
         assertThat(shop.trace())
                 .containsOnlyOnce("cron/index/indexer_update_all_views")
-                .doesNotContain("clean grid_view");
+                .doesNotContain("cron/index/indexer_clean_all_changelogs");
         assertThat(node.http("GET", "/api/history").body()).doesNotContain("changelog");
     }
 
@@ -111,6 +111,20 @@ final class IndexCronIT {
         assertThat(node.events().first("released", "index_cron_extensions").getString("outcome"))
                 .isEqualTo("succeeded");
         assertThat(shop.trace()).contains("purge all_" + PRICE, "cron/index/first");
+    }
+
+    @Test
+    void changesBeforeATriggeredReindexAreNotIndexedAgain() throws Exception {
+        // Keeps the watch from indexing the changes before the reindex does.
+        shop.database().tell("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + PRICE + "'");
+        shop.change(PRICE, 1);
+        shop.change(PRICE, 2);
+        Node node = start("web1");
+        node.request(PRICE, "reindex");
+        assertThat(node.events().first("released", PRICE).getString("outcome")).isEqualTo("succeeded");
+        shop.change(PRICE, 3);
+        awaitTrace("purge cat_p_3");
+        assertThat(shop.trace()).filteredOn(line -> line.startsWith("index ")).containsExactly("index " + PRICE + " 3");
     }
 
     @Test

@@ -3,60 +3,25 @@ package io.github.indexercoordinator.magento;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.github.indexercoordinator.testing.PhpShop;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.mysqlclient.MySQLConnection;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import io.vertx.sqlclient.SqlConnection;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The PHP programs of {@code indexCron}, run by real PHP against a fake application. */
 @Tag("slow")
-final class PhpScriptIT {
-    private static final String PRICE = "catalog_product_price";
-    private static final String STOCK = "cataloginventory_stock";
-    private static final String RULE = "catalogrule_rule";
-    private static final int KILLED = 137;
+final class PhpScriptIT extends PhpScriptFixture {
     private static final Path RELEASED_FLAGS = Path.of("src/test/releases/0f7ecdf/magento-flags.sql");
-
-    @SuppressWarnings("NullAway.Init") // set before each test
-    private PhpShop shop;
-
-    @BeforeEach
-    void open(@TempDir Path root) throws Exception {
-        shop = PhpShop.open("php_scripts", root);
-    }
-
-    @CanIgnoreReturnValue
-    private String run(int exitCode, PhpScript script, String... arguments) throws Exception {
-        Process php = new ProcessBuilder(script.command(List.of("php"), List.of(arguments)))
-                .directory(shop.root().toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(php.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(php.waitFor()).as(output).isEqualTo(exitCode);
-        return output;
-    }
-
-    private void sellOut(int product) throws Exception {
-        shop.database()
-                .tell("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
-        shop.change(STOCK, product);
-    }
 
     @Test
     void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {
@@ -69,8 +34,9 @@ final class PhpScriptIT {
                         "load translate",
                         "cron/index/indexer_update_all_views",
                         "index catalog_product_price 7",
+                        "PURGE",
                         "purge cat_p_7");
-        assertThat(shop.database().ask("SELECT * FROM m2_flag")).isEmpty();
+        assertThat(shop.database().ask("SELECT * FROM m2_flag")).noneMatch(flag -> flag.contains("cat_p_7"));
     }
 
     @ParameterizedTest
@@ -80,8 +46,7 @@ final class PhpScriptIT {
         shop.change("grid_view", 2);
         shop.set("fault-" + PRICE, fault);
         assertThat(run(exitCode, PhpScript.UPDATE_VIEWS, "--views-only")).contains(PRICE + ": error: injected");
-        assertThat(shop.trace())
-                .containsSubsequence("purge cat_c_3", "index grid_view 2", "purge grid_2", "purge cat_c_3");
+        assertThat(shop.trace()).containsSubsequence("index grid_view 2", "purge cat_c_3", "purge grid_2");
         assertThat(shop.database().ask("SELECT DISTINCT status FROM m2_mview_state"))
                 .containsExactly("idle");
     }
@@ -98,7 +63,9 @@ final class PhpScriptIT {
         assertThat(shop.trace()).contains("purge cat_p_1", "purge cat_c_3", "purge grid_2");
         shop.set("trace", "");
         run(0, PhpScript.UPDATE_VIEWS);
-        assertThat(shop.trace()).contains("clean grid_view").noneMatch(line -> line.startsWith("purge"));
+        assertThat(shop.trace())
+                .contains("cron/index/indexer_clean_all_changelogs")
+                .noneMatch(line -> line.startsWith("purge"));
     }
 
     @Test
@@ -136,8 +103,7 @@ final class PhpScriptIT {
         shop.database().tell("DELETE FROM m2_price_ws1 WHERE entity_id = 3");
         shop.change(STOCK, 3);
         run(0, PhpScript.UPDATE_VIEWS);
-        assertThat(shop.database().ask("SELECT entity_id FROM m2_catalog_product_price_cl"))
-                .containsExactlyInAnyOrder("1", "3");
+        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 3);
     }
 
     @Test
@@ -194,22 +160,38 @@ final class PhpScriptIT {
     @Test
     void theReportOfThePreviousReleaseIsRead() throws Exception {
         shop.database().tell(Files.readString(RELEASED_FLAGS));
-        Vertx vertx = Vertx.vertx();
-        try {
-            SqlConnection session =
-                    answer(MySQLConnection.connect(vertx, shop.database().uri()));
-            Function<String, Future<RowSet<Row>>> query =
-                    sql -> session.query(sql).execute();
+        SqlConnection session =
+                answer(MySQLConnection.connect(vertx, shop.database().uri()));
+        Function<String, Future<RowSet<Row>>> query = sql -> session.query(sql).execute();
 
-            ShopReport report = answer(ShopReport.read(new ShopDatabase(query, query, "m2_")))
-                    .orElseThrow();
+        ShopReport report =
+                answer(ShopReport.read(new ShopDatabase(query, query, "m2_"))).orElseThrow();
 
-            assertThat(report.indexers()).contains(PRICE, STOCK, RULE);
-            assertThat(report.fingerprint()).isNotEmpty();
-            assertThat(report.nextJob()).isPresent();
-        } finally {
-            answer(vertx.close());
-        }
+        assertThat(report.indexers()).contains(PRICE, STOCK, RULE);
+        assertThat(report.fingerprint()).isNotEmpty();
+        assertThat(report.nextJob()).isPresent();
+    }
+
+    @Test
+    void backlogOfSeveralBatchesIsIndexedCompletely() throws Exception {
+        changeMany(GRID, 2500);
+        shop.database().tell("INSERT INTO m2_grid_view_cl VALUES (9000, 2501)");
+        scheduledRun();
+        assertThat(Set.copyOf(indexed(GRID))).hasSize(2501);
+    }
+
+    @Test
+    void onlyTheWalkerTablesOfTheKilledUpdateAreDropped() throws Exception {
+        shop.database().tell("CREATE TABLE m2_grid_view_cl__tmp_earlier (id INT)");
+        shop.change(GRID, 1);
+        Process update = holdAt(GRID, PhpScript.UPDATE_VIEWS);
+        shop.database().tell("CREATE TABLE m2_grid_view_cl__tmp676c1a2b3c4d5e_12345678 (id INT)");
+        shop.database().tell("CREATE TABLE m2_catalog_product_price_cl__tmp_other (id INT)");
+        assertThat(update.destroyForcibly().waitFor()).isEqualTo(KILLED);
+
+        assertThat(scheduledRun()).contains("dropped the leftover table");
+        assertThat(shop.database().ask("SHOW TABLES LIKE '%tmp%'"))
+                .containsExactlyInAnyOrder("m2_grid_view_cl__tmp_earlier", "m2_catalog_product_price_cl__tmp_other");
     }
 
     @Test

@@ -11,15 +11,19 @@ import java.util.List;
 public record PhpShop(StandInShop database, Path root) {
     private static final Path APPLICATION = Path.of("src/test/php/application").toAbsolutePath();
 
-    /** Skips the test if PHP or its MySQL driver is missing. */
+    /** Opens a shop on the shared MariaDB server. */
     public static PhpShop open(String name, Path root) throws Exception {
+        return open(MariadbProcess.shared(), name, root);
+    }
+
+    /** Skips the test if PHP or its MySQL driver is missing. */
+    public static PhpShop open(MariadbProcess server, String name, Path root) throws Exception {
         assumeTrue(
                 new ProcessBuilder("sh", "-c", "php -m | grep -q pdo_mysql")
                                 .start()
                                 .waitFor()
                         == 0,
                 "needs php with pdo_mysql");
-        MariadbProcess server = MariadbProcess.shared();
         StandInShop database = StandInShop.open(server, name, "m2_", 1);
         PhpShop shop = new PhpShop(database, database.deploy(root).root());
         database.tell(Files.readString(APPLICATION.resolve("setup.sql")));

@@ -1,0 +1,132 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.testing.MysqlProbe;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rows that commit after a higher one reach the index, on each database server. Changes global settings. */
+abstract class LateCommitsContract extends PhpScriptFixture {
+    private void setGlobal(String assignment) throws Exception {
+        shop.database().tell("SET GLOBAL " + assignment);
+    }
+
+    @AfterEach
+    void restoreSettings() throws Exception {
+        setGlobal("auto_increment_increment = 1");
+        setGlobal("TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    }
+
+    private List<String> changelog() throws Exception {
+        return shop.database().ask("SELECT entity_id FROM m2_catalog_product_price_cl");
+    }
+
+    /** Leaves product 1 uncommitted behind the view's version. */
+    private MysqlProbe overtakenChange() throws Exception {
+        MysqlProbe slow = beginChange(PRICE, 1);
+        shop.change(PRICE, 2);
+        scheduledRun();
+        return slow;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ"})
+    void lateRowIsIndexedOnceAlthoughNothingElseIsWritten(String isolation) throws Exception {
+        setGlobal("TRANSACTION ISOLATION LEVEL " + isolation);
+        MysqlProbe slow = overtakenChange();
+        changeMany(GRID, 3);
+        shop.change(PRICE, 3);
+        shop.change(PRICE, 4);
+        assertThat(watchRun() + scheduledRun()).doesNotContain("late", "postponed");
+
+        slow.tell("COMMIT");
+
+        assertThat(scheduledRun()).contains(PRICE + ": 1 late change recovered");
+        assertThat(scheduledRun()).isEmpty();
+        assertThat(indexed(PRICE)).containsExactly(2, 3, 4, 1);
+        assertThat(shop.trace()).contains("purge cat_p_1");
+        assertThat(changelog()).hasSize(1);
+    }
+
+    @Test
+    void rowThatCommitsDuringAnUpdateIsIndexed() throws Exception {
+        MysqlProbe slow = beginChange(PRICE, 1);
+        shop.change(PRICE, 2);
+        Process update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
+        slow.tell("COMMIT");
+        release(update);
+        watchRun();
+        assertThat(indexed(PRICE)).containsExactly(2, 1);
+    }
+
+    @Test
+    void lateRowBeyondTheVersionThatTheRunHasSeenIsIndexed() throws Exception {
+        shop.change(PRICE, 1);
+        Process update = holdAt("before-" + PRICE, PhpScript.UPDATE_VIEWS);
+        MysqlProbe slow = beginChange(PRICE, 2);
+        shop.change(PRICE, 3);
+        release(update);
+        slow.tell("COMMIT");
+        scheduledRun();
+        assertThat(indexed(PRICE)).contains(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"before-" + PRICE, PRICE, "after-" + PRICE, "purge"})
+    void lateRowSurvivesAKilledRun(String point) throws Exception {
+        overtakenChange().tell("COMMIT");
+        shop.set("fault-" + point, "kill");
+        run(KILLED, PhpScript.UPDATE_VIEWS);
+        scheduledRun();
+        assertThat(shop.trace()).containsSubsequence("index " + PRICE + " 1", "purge cat_p_1");
+        assertThat(changelog()).hasSize(1);
+    }
+
+    @Test
+    void rebuildCoversOnlyTheRowsThatWereCommittedBeforeIt() throws Exception {
+        overtakenChange().tell("COMMIT");
+        MysqlProbe slow = beginChange(PRICE, 3);
+        shop.change(PRICE, 4);
+        shop.change(PRICE, 5);
+        shop.setStatus(PRICE, "invalid");
+        Process rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
+        slow.tell("COMMIT");
+        scheduledRun();
+        release(rebuild);
+
+        assertThat(scheduledRun()).contains("1 late change recovered");
+        assertThat(indexed(PRICE)).containsExactly(2, 3);
+    }
+
+    @Test
+    void furtherColumnsOfALateRowKeepTheirValues() throws Exception {
+        shop.database().tell("ALTER TABLE m2_catalog_product_price_cl ADD store_id INT, ADD attribute_id VARCHAR(9)");
+        MysqlProbe slow = overtakenChange();
+        slow.tell("UPDATE m2_catalog_product_price_cl SET store_id = 7 WHERE version_id = 1; COMMIT");
+        scheduledRun();
+        assertThat(shop.database().ask("SELECT * FROM m2_catalog_product_price_cl"))
+                .containsExactly("3\t1\t7\tNULL");
+    }
+
+    @Test
+    void permanentGapsLeaveNoStateBehindAndCleanupWaitsForNoWriter() throws Exception {
+        setGlobal("auto_increment_increment = 3");
+        MysqlProbe slow = beginChange(PRICE, 9999);
+        // The size of a batch decides whether the server would rather scan the table, and wait for the open row.
+        for (int size : new int[] {2, 30, 700, 3}) {
+            beginChange(PRICE, 8888).tell("ROLLBACK");
+            changeMany(PRICE, size);
+            assertThat(watchRun()).doesNotContain("late", "postponed");
+        }
+        slow.tell("COMMIT");
+        scheduledRun();
+        assertThat(indexed(PRICE)).containsOnlyOnce(9999).doesNotContain(8888);
+        assertThat(changelog()).hasSize(1);
+        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag WHERE LENGTH(flag_data) > 250"))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,129 @@
+package io.github.indexercoordinator.magento;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.PhpShop;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the PHP programs of {@code indexCron} with real PHP and a real database, against a fake application. */
+abstract class PhpScriptFixture {
+    static final String PRICE = "catalog_product_price";
+    static final String STOCK = "cataloginventory_stock";
+    static final String RULE = "catalogrule_rule";
+    static final String GRID = "grid_view";
+    static final int KILLED = 137;
+
+    final Vertx vertx = Vertx.vertx();
+    private final List<Process> started = new ArrayList<>();
+    private final List<MysqlProbe> sessions = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    PhpShop shop;
+
+    MariadbProcess server() throws Exception {
+        return MariadbProcess.shared();
+    }
+
+    @BeforeEach
+    void open(@TempDir Path root) throws Exception {
+        shop = PhpShop.open(server(), "php_scripts", root);
+    }
+
+    @AfterEach
+    void close() {
+        started.forEach(Process::destroyForcibly);
+        sessions.forEach(MysqlProbe::close);
+        answer(vertx.close());
+    }
+
+    @CanIgnoreReturnValue
+    String run(int exitCode, PhpScript script, String... arguments) throws Exception {
+        return finish(exitCode, start(script, arguments));
+    }
+
+    @CanIgnoreReturnValue
+    String scheduledRun() throws Exception {
+        return run(0, PhpScript.UPDATE_VIEWS);
+    }
+
+    @CanIgnoreReturnValue
+    String watchRun() throws Exception {
+        return run(0, PhpScript.UPDATE_VIEWS, "--views-only");
+    }
+
+    /** Starts a script, and returns once it has reached the fault point. {@link #release} lets it continue. */
+    Process holdAt(String point, PhpScript script, String... arguments) throws Exception {
+        shop.set("release", "");
+        shop.set("fault-" + point, "hold");
+        Process php = start(script, arguments);
+        eventually("PHP reaches " + point, () -> shop.trace().contains("hold " + point));
+        shop.set("fault-" + point, "");
+        return php;
+    }
+
+    void release(Process php) throws Exception {
+        shop.set("release", "now");
+        finish(0, php);
+    }
+
+    private Process start(PhpScript script, String... arguments) throws IOException {
+        Process php = new ProcessBuilder(script.command(List.of("php"), List.of(arguments)))
+                .directory(shop.root().toFile())
+                .redirectErrorStream(true)
+                .start();
+        started.add(php);
+        return php;
+    }
+
+    @CanIgnoreReturnValue
+    private static String finish(int exitCode, Process php) throws Exception {
+        String output = new String(php.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(php.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+
+    /** Writes a changelog row in a transaction that stays open. */
+    MysqlProbe beginChange(String view, int entity) throws Exception {
+        MysqlProbe session = new MysqlProbe(vertx, shop.database().uri());
+        sessions.add(session);
+        session.tell("BEGIN; INSERT INTO m2_%s_cl (entity_id) VALUES (%d)".formatted(view, entity));
+        return session;
+    }
+
+    /** Changes the entities from 1 to {@code count}, which is at most 40,000, in descending order. */
+    void changeMany(String view, int count) throws Exception {
+        shop.database().tell("""
+                INSERT INTO m2_%s_cl (entity_id)
+                SELECT id FROM (SELECT (a.entity_id - 1) * 200 + b.entity_id AS id
+                  FROM m2_catalog_product_entity a, m2_catalog_product_entity b) ids
+                WHERE id <= %d ORDER BY id DESC""".formatted(view, count));
+    }
+
+    void sellOut(int product) throws Exception {
+        shop.database()
+                .tell("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
+        shop.change(STOCK, product);
+    }
+
+    /** The entities that view updates have indexed so far, in that order. */
+    List<Integer> indexed(String view) throws IOException {
+        String start = "index " + view + " ";
+        return shop.trace().stream()
+                .filter(line -> line.startsWith(start))
+                .map(line -> Integer.valueOf(line.substring(start.length())))
+                .toList();
+    }
+}

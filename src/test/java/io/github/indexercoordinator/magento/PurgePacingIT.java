@@ -1,0 +1,82 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** How often view updates purge the page cache. */
+@Tag("slow")
+final class PurgePacingIT extends PhpScriptFixture {
+    private static final String CATEGORY = "purge cat_c_3";
+
+    @BeforeEach
+    void stopTheClock() throws Exception {
+        shop.set("time", "1000");
+    }
+
+    private void watchRunAt(int time) throws Exception {
+        shop.set("time", Integer.toString(time));
+        shop.set("trace", "");
+        watchRun();
+    }
+
+    @Test
+    void shortRunPurgesOnceAfterAllViews() throws Exception {
+        sellOut(1);
+        shop.change(GRID, 2);
+        watchRun();
+        assertThat(shop.trace()).endsWith("index grid_view 2", "PURGE", "purge cat_p_1", CATEGORY, "purge grid_2");
+        assertThat(shop.trace()).containsOnlyOnce("PURGE");
+    }
+
+    @Test
+    void longRunPurgesProductsBetweenViewsAndAgainAtTheEnd() throws Exception {
+        sellOut(1);
+        shop.change(GRID, 2);
+        shop.set("fault-" + PRICE, "slow");
+        watchRun();
+        assertThat(shop.trace())
+                .containsSubsequence("purge cat_p_1", "index grid_view 2", "purge cat_p_1", CATEGORY)
+                .containsOnlyOnce(CATEGORY);
+    }
+
+    @Test
+    void watchRunsPurgeCategoriesOnceAMinute() throws Exception {
+        sellOut(1);
+        watchRunAt(1000);
+        assertThat(shop.trace()).contains(CATEGORY);
+        sellOut(2);
+        watchRunAt(1059);
+        assertThat(shop.trace()).contains("purge cat_p_2").doesNotContain(CATEGORY);
+        watchRunAt(1060);
+        assertThat(shop.trace()).contains(CATEGORY).doesNotContain("purge cat_p_2");
+    }
+
+    @Test
+    void everyScheduledRunPurgesTheCategoriesThatWait() throws Exception {
+        sellOut(1);
+        watchRunAt(1000);
+        sellOut(2);
+        watchRunAt(1001);
+        shop.change(GRID, 1);
+        shop.set("fault-" + GRID, "kill");
+        run(KILLED, PhpScript.UPDATE_VIEWS, "--views-only");
+        watchRunAt(1002);
+        assertThat(shop.trace()).doesNotContain(CATEGORY);
+        scheduledRun();
+        assertThat(shop.trace()).containsOnlyOnce(CATEGORY);
+    }
+
+    @Test
+    void viewThatKillsEveryRunDoesNotBlockThePurgesOfEarlierViews() throws Exception {
+        sellOut(1);
+        shop.change(GRID, 2);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            shop.set("fault-" + GRID, "kill");
+            run(KILLED, PhpScript.UPDATE_VIEWS);
+        }
+        assertThat(shop.trace()).contains("purge cat_p_1", CATEGORY);
+    }
+}
