@@ -35,8 +35,8 @@ final class Latency
         [$nodes, $jobs] = array_map(fn ($end, $start) => $end - $start, $this->nodes->cpuSeconds(), $before);
         printf("idle CPU per minute: %.2f s (two nodes %.2f s, their jobs %.2f s)\n", $nodes + $jobs, $nodes, $jobs);
         $this->nodes->stop();
-        echo "targets: median 3 s and a tenth of cron's, p95 6 s, idle CPU 2 s\n";
-        return $median <= min(3, $cronMedian / 10) && $p95 <= 6 && $nodes + $jobs <= 2;
+        echo "targets: median 1.5 s and a tenth of cron's, p95 6 s, idle CPU 2 s\n";
+        return $median <= min(1.5, $cronMedian / 10) && $p95 <= 6 && $nodes + $jobs <= 2;
     }
 
     /** @return array{float, float} the median and the 95th percentile in seconds */

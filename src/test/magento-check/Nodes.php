@@ -51,6 +51,19 @@ final class Nodes
         $this->running = [];
     }
 
+    public function trigger(string $job, string ...$options): void
+    {
+        $file = TestShop::WORK . '/' . array_key_first($this->running) . '.yaml';
+        Process::run($this->launcher, '-c', $file, 'trigger', $job, ...$options);
+    }
+
+    /** The number of index_cron runs that have started so far. */
+    public function runs(): int
+    {
+        $logs = implode('', array_map('file_get_contents', glob(TestShop::WORK . '/web?.log')));
+        return preg_match_all('/lock-won.* indexer=index_cron /', $logs);
+    }
+
     public function areIdle(): bool
     {
         return $this->redis('KEYS', 'indexer_lock:*') === '';

@@ -103,6 +103,8 @@ final class Parity
         }
         $settled = $this->shop->isSettled(...);
         Process::await("indexCron: $name", fn (): bool => $settled() && $this->nodes->areIdle() && $settled());
+        // Category tags may wait for the scheduled run.
+        $this->nodes->trigger('index_cron', '--wait');
         return $this->purges->since($started);
     }
 

@@ -43,6 +43,11 @@ final class Process
         return (int) explode(':', stream_socket_get_name(stream_socket_server('tcp://127.0.0.1:0'), false))[1];
     }
 
+    public function isRunning(): bool
+    {
+        return proc_get_status($this->handle)['running'];
+    }
+
     public function stop(int $signal = SIGTERM): void
     {
         if (is_resource($this->handle)) {

@@ -19,12 +19,28 @@ final class PurgeLog
     public function since(float $start): array
     {
         $purges = [];
-        preg_match_all('/^([\d.]+) (\w+)\n/m', file_get_contents(TestShop::WORK . '/purges'), $lines, PREG_SET_ORDER);
-        foreach ($lines as [, $time, $tag]) {
-            if ((float) $time >= $start) {
-                $purges[$tag] ??= (float) $time;
-            }
+        foreach ($this->requests($start) as [$time, $tags]) {
+            $purges += array_fill_keys($tags, $time);
         }
         return $purges;
+    }
+
+    /** @return array{requests: int, products: int, categories: int} all requests, product tags, category requests */
+    public function count(float $start): array
+    {
+        $requests = array_column($this->requests($start), 1);
+        return [
+            'requests' => count($requests),
+            'products' => count(preg_grep('/^cat_p_\d+$/', array_merge(...$requests))),
+            'categories' => count(array_filter($requests, fn (array $tags): array => preg_grep('/^cat_c/', $tags))),
+        ];
+    }
+
+    /** @return list<array{float, list<string>}> */
+    private function requests(float $start): array
+    {
+        preg_match_all('/^([\d.]+) (.+)\n/m', file_get_contents(TestShop::WORK . '/purges'), $lines, PREG_SET_ORDER);
+        $requests = array_map(fn (array $line): array => [(float) $line[1], explode(' ', $line[2])], $lines);
+        return array_values(array_filter($requests, fn (array $request): bool => $request[0] >= $start));
     }
 }

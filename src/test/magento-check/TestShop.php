@@ -7,10 +7,11 @@ namespace IndexerCoordinator\Check;
 use PDO;
 use RuntimeException;
 
-/** The disposable shop in the current directory. Products are addressed by their position, from 0 to 39. */
+/** The disposable shop in the current directory. Products are addressed by their position, starting at 0. */
 final class TestShop
 {
     public const WORK = 'var/probe';
+    /** The number of products that reset() restores. */
     private const PRODUCTS = 40;
     private const INDEX_TABLES = '/^(catalog_product_index_(price|eav)(_ws\d+|_cg\d+)*|cataloginventory_stock_status'
         . '|catalog_category_product_index_store\d+|catalogrule_product(_price)?|customer_grid_flat)$/';
@@ -30,14 +31,15 @@ final class TestShop
         $this->prefix = $settings['table_prefix'] ?? '';
         $this->products = array_column($this->sql(
             'SELECT DISTINCT e.entity_id FROM {catalog_product_entity} e JOIN {catalog_category_product}'
-                . " ON product_id = e.entity_id WHERE type_id = 'simple' ORDER BY 1 LIMIT " . self::PRODUCTS
+                . " ON product_id = e.entity_id WHERE type_id = 'simple' ORDER BY 1"
         ), 'entity_id');
         if (count($this->products) < self::PRODUCTS) {
             throw new RuntimeException('The shop needs ' . self::PRODUCTS . ' simple products in categories.');
         }
     }
 
-    public function prepare(string $pageCache): void
+    /** @param string $pageCaches comma-separated addresses */
+    public function prepare(string $pageCaches): void
     {
         Process::run('mkdir', '-p', 'app/code/IndexerCoordinator');
         Process::run('cp', '-r', __DIR__ . '/Probe', 'app/code/IndexerCoordinator');
@@ -46,7 +48,7 @@ final class TestShop
             $this->magento('setup:upgrade');
             $this->magento('setup:di:compile');
         }
-        $this->magento('setup:config:set', '-n', "--http-cache-hosts=$pageCache");
+        $this->magento('setup:config:set', '-n', "--http-cache-hosts=$pageCaches");
         $this->configure(['system/full_page_cache/caching_application' => '2', 'web/seo/use_rewrites' => '0']);
         $this->magento('indexer:set-mode', 'schedule');
     }
@@ -63,7 +65,7 @@ final class TestShop
     /** Restores the test products and rebuilds all indexes. */
     public function reset(): void
     {
-        foreach (array_keys($this->products) as $product) {
+        foreach (range(0, self::PRODUCTS - 1) as $product) {
             $this->setPrice($product, 100);
             $this->setName($product, "Product $product");
             $this->setStock($product, 100);
@@ -73,15 +75,13 @@ final class TestShop
         $this->sql("UPDATE {indexer_state} SET status = 'invalid'");
         $this->magento('indexer:reindex');
         $this->cron();
+        $this->runCronJobs('indexer_clean_all_changelogs');
     }
 
     /** Runs Magento's index group once, without waiting for the next minute. */
     public function cron(): void
     {
-        $this->sql('DELETE FROM {cron_schedule}');
-        $this->sql("INSERT INTO {cron_schedule} (job_code, scheduled_at)
-            VALUES ('indexer_reindex_all_invalid', NOW()), ('indexer_update_all_views', NOW())");
-        $this->magento('cron:run', '--group=index', '--bootstrap=standaloneProcessStarted=1');
+        $this->runCronJobs('indexer_reindex_all_invalid', 'indexer_update_all_views');
     }
 
     public function setPrice(int $product, int $price): void
@@ -135,19 +135,20 @@ final class TestShop
         return !$this->sql("SELECT 1 FROM {indexer_state} WHERE status IN ('invalid', 'working')");
     }
 
-    /** @return list<string> all rows of the index and state tables, without generated keys */
+    /** @return list<string> all rows of the index and state tables, and the environment that indexers ran in */
     public function snapshot(): array
     {
-        $tables = array_fill_keys($this->indexTables(), '*')
-            + ['indexer_state' => 'indexer_id, status', 'mview_state' => 'view_id, mode, status'];
-        $lines = ['environment ' . file_get_contents(self::WORK . '/environment')];
-        foreach ($tables as $table => $columns) {
-            foreach ($this->sql("SELECT $columns FROM {" . $table . '}') as $row) {
-                unset($row['rule_product_id'], $row['rule_product_price_id']);
-                $lines[] = "$table " . json_encode($row);
-            }
-        }
-        return $lines;
+        return [
+            'environment ' . file_get_contents(self::WORK . '/environment'),
+            ...$this->indexRows(),
+            ...$this->rows(['indexer_state' => 'indexer_id, status', 'mview_state' => 'view_id, mode, status']),
+        ];
+    }
+
+    /** @return list<string> */
+    public function indexRows(): array
+    {
+        return $this->rows(array_fill_keys($this->indexTables(), '*'));
     }
 
     /** @return list<array<string, mixed>> */
@@ -155,6 +156,31 @@ final class TestShop
     {
         $prefixed = preg_replace('/\{(\w+)}/', $this->prefix . '$1', $statement);
         return $this->database->query($prefixed)->fetchAll(PDO::FETCH_ASSOC);
+    }
+
+    private function runCronJobs(string ...$codes): void
+    {
+        $this->sql('DELETE FROM {cron_schedule}');
+        foreach ($codes as $code) {
+            $this->sql("INSERT INTO {cron_schedule} (job_code, scheduled_at) VALUES ('$code', NOW())");
+        }
+        $this->magento('cron:run', '--group=index', '--bootstrap=standaloneProcessStarted=1');
+    }
+
+    /**
+     * @param array<string, string> $tables the columns to select, by table
+     * @return list<string> without generated keys
+     */
+    private function rows(array $tables): array
+    {
+        $lines = [];
+        foreach ($tables as $table => $columns) {
+            foreach ($this->sql("SELECT $columns FROM {" . $table . '}') as $row) {
+                unset($row['rule_product_id'], $row['rule_product_price_id']);
+                $lines[] = "$table " . json_encode($row);
+            }
+        }
+        return $lines;
     }
 
     /** @return array<string> */
@@ -166,11 +192,16 @@ final class TestShop
 
     private function setAttribute(int $product, string $type, string $code, string $value): void
     {
-        $this->sql('UPDATE {catalog_product_entity_' . $type . "} JOIN {eav_attribute} USING (attribute_id)
-            SET value = '$value' WHERE attribute_code = '$code' AND entity_id = " . $this->products[$product]);
+        // A join in the update would lock more rows than this product's, and serialize concurrent writers.
+        $table = '{catalog_product_entity_' . $type . '}';
+        $rows = $this->sql("SELECT value_id FROM $table JOIN {eav_attribute} USING (attribute_id)
+            WHERE attribute_code = '$code' AND entity_id = " . $this->products[$product]);
+        foreach ($rows as ['value_id' => $id]) {
+            $this->sql("UPDATE $table SET value = '$value' WHERE value_id = $id");
+        }
     }
 
-    private function magento(string ...$arguments): void
+    public function magento(string ...$arguments): void
     {
         Process::run(PHP_BINARY, 'bin/magento', ...$arguments);
     }

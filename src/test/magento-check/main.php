@@ -4,8 +4,8 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
-// Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER parity|latency
-foreach (['Process', 'TestShop', 'PurgeLog', 'Nodes', 'Parity', 'Latency'] as $class) {
+// Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER parity|latency|overlap
+foreach (['Process', 'TestShop', 'PurgeLog', 'Varnish', 'Nodes', 'Parity', 'Latency', 'Overlap'] as $class) {
     require __DIR__ . "/$class.php";
 }
 // Exiting runs the shutdown functions that stop the servers.
@@ -18,9 +18,14 @@ mkdir(TestShop::WORK);
 putenv('XDG_STATE_HOME=' . realpath(TestShop::WORK));
 $purges = new PurgeLog();
 $shop = new TestShop();
-$shop->prepare($purges->address);
+$varnish = new Varnish();
+$shop->prepare($argv[2] === 'overlap' ? "$purges->address,$varnish->address" : $purges->address);
 $nodes = new Nodes($argv[1]);
-$check = $argv[2] === 'latency' ? new Latency($shop, $nodes, $purges) : new Parity($shop, $nodes, $purges);
+$check = match ($argv[2]) {
+    'parity' => new Parity($shop, $nodes, $purges),
+    'latency' => new Latency($shop, $nodes, $purges),
+    'overlap' => new Overlap($shop, $nodes, $purges, $varnish),
+};
 $passed = $check->run();
 echo $passed ? "PASSED\n" : 'FAILED; the logs are in ' . realpath(TestShop::WORK) . "\n";
 exit($passed ? 0 : 1);

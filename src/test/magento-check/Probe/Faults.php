@@ -4,17 +4,20 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Probe;
 
+use Magento\Catalog\Model\Indexer\Product\Price;
 use Magento\CatalogInventory\Model\Indexer\Stock;
 use RuntimeException;
 
 /** Injects a fault once for each file var/probe/POINT.FAULT. */
 class Faults
 {
-    /** Runs after the stock index is written and before its purge. A replay of this view yields no tags. */
+    /** Runs after an index is written and before its purge. A replay of the stock view yields no tags. */
     public function afterExecute(object $action, mixed $result): mixed
     {
         if ($action instanceof Stock) {
             self::inject('stock');
+        } elseif ($action instanceof Price) {
+            self::inject('price');
         }
         return $result;
     }

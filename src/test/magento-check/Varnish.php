@@ -1,0 +1,40 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check;
+
+/** Varnish with Magento's VCL, in front of a page for each product that shows only its indexed price. */
+final class Varnish
+{
+    public readonly string $address;
+
+    public function __construct()
+    {
+        $this->address = '127.0.0.1:' . Process::freePort();
+    }
+
+    public function start(TestShop $shop): void
+    {
+        $port = Process::freePort();
+        new Process('pages.log', PHP_BINARY, '-q', '-S', "127.0.0.1:$port", __DIR__ . '/page.php');
+        $work = realpath(TestShop::WORK);
+        $shop->magento(
+            'varnish:vcl:generate',
+            '--export-version=6',
+            '--backend-host=127.0.0.1',
+            "--backend-port=$port",
+            '--access-list=127.0.0.1',
+            "--output-file=$work/default.vcl"
+        );
+        $options = ['-F', '-j', 'none', '-T', 'none', '-n', "$work/varnish", '-f', "$work/default.vcl"];
+        new Process('varnish.log', 'varnishd', '-a', $this->address, ...$options);
+        Process::await('Varnish', fn (): bool => @file_get_contents("http://$this->address/0") !== false);
+    }
+
+    /** Requests a product's page, which is cached from then on. */
+    public function price(int $product): int
+    {
+        return (int) file_get_contents("http://$this->address/$product");
+    }
+}
