@@ -13,16 +13,17 @@ final class LockWaits
     private const TIMEOUT = '/Lock wait timeout exceeded|Could not acquire lock for index/';
     private const DEADLOCK = '/Deadlock found when trying to get lock/';
 
-    private const SECONDS = 10;
-    private const SECONDS_IF_POSTPONED = 3;
-    /** One transaction usually blocks several views, so only the first of them waits long. */
-    private const SECONDS_AFTER_TIMEOUT = 1;
+    private const FULL_WAIT = 10;
+    private const SHORT_WAIT = 3;
+    /** After this many seconds, a postponed view gets the full wait again. A busy shop could otherwise starve it. */
+    private const SHORT_WAIT_PERIOD = 300;
 
     private bool $timedOut = false;
     private string $logged = '';
 
     public function __construct(private Shop $shop)
     {
+        $this->setTimeout(self::FULL_WAIT);
         // The catalog rule indexer logs the cause, and then throws an exception without it.
         $shop->objects->get(Monolog::class)->pushProcessor(function (mixed $record): mixed {
             if (preg_match(self::TIMEOUT, $record['message']) || preg_match(self::DEADLOCK, $record['message'])) {
@@ -32,16 +33,22 @@ final class LockWaits
         });
     }
 
-    /** Call before each attempt. */
-    public function limit(bool $postponed): void
+    /** Runs one attempt at a view. */
+    public function limit(?int $postponedSince, callable $attempt): void
     {
         $this->logged = '';
-        $seconds = match (true) {
-            $this->timedOut => self::SECONDS_AFTER_TIMEOUT,
-            $postponed => self::SECONDS_IF_POSTPONED,
-            default => self::SECONDS,
-        };
-        $this->shop->database->execute("SET SESSION innodb_lock_wait_timeout = $seconds, lock_wait_timeout = $seconds");
+        $this->setTimeout(match (true) {
+            // One transaction usually blocks several views, so only the first waits long. MySQL raises 0 to 1.
+            $this->timedOut => $postponedSince === null ? 1 : 0,
+            $postponedSince === null => self::FULL_WAIT,
+            $this->shop->now() - $postponedSince < self::SHORT_WAIT_PERIOD => self::SHORT_WAIT,
+            default => self::FULL_WAIT,
+        });
+        try {
+            $attempt();
+        } finally {
+            $this->setTimeout(self::FULL_WAIT);
+        }
     }
 
     public function isTimeout(Throwable $error): bool
@@ -54,6 +61,11 @@ final class LockWaits
     public function isDeadlock(Throwable $error): bool
     {
         return $this->matches(self::DEADLOCK, $error);
+    }
+
+    private function setTimeout(int $seconds): void
+    {
+        $this->shop->database->execute("SET SESSION innodb_lock_wait_timeout = $seconds, lock_wait_timeout = $seconds");
     }
 
     private function matches(string $pattern, Throwable $error): bool

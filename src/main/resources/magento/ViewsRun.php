@@ -25,7 +25,6 @@ final class ViewsRun
     public function __construct(private Shop $shop, BacklogLimits $limits, private bool $scheduled)
     {
         $this->waits = new LockWaits($shop);
-        $this->waits->limit(postponed: false);
         CompleteBatches::install($shop);
         $this->queues = array_map(
             fn (ViewInterface $view): ViewQueue => new ViewQueue($shop->database, $view),
@@ -87,9 +86,8 @@ final class ViewsRun
     private function attempt(ViewQueue $queue, bool $isLast): bool
     {
         $record = $queue->record;
-        $this->waits->limit(postponed: $record->postponedSince !== null);
         try {
-            $this->updater->update($queue);
+            $this->waits->limit($record->postponedSince, fn () => $this->updater->update($queue));
             $record->postponedSince = null;
             $record->save();
             return true;

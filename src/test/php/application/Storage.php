@@ -101,6 +101,7 @@ final class Storage
             return;
         }
         if ($fault === 'logged-timeout') {
+            self::trace('waited ' . $this->query('SELECT @@innodb_lock_wait_timeout')[0]);
             // Like the catalog rule indexer, which throws an exception without the cause.
             $record = ['message' => 'General error: 1205 Lock wait timeout exceeded; try restarting transaction'];
             array_map(fn ($processor) => $processor($record), $this->logProcessors);

@@ -103,6 +103,19 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     }
 
     @Test
+    void viewsThatALockWaitHasPostponedCatchUp() throws Exception {
+        shop.change(PRICE, 1);
+        shop.change(GRID, 1);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            shop.set("fault-before-" + PRICE, "logged-timeout");
+            shop.set("fault-before-" + GRID, "logged-timeout");
+            assertThat(scheduledRun()).contains(PRICE + ": postponed", GRID + ": postponed");
+        }
+        scheduledRun();
+        assertThat(shop.trace()).contains("purge cat_p_1", "purge grid_1");
+    }
+
+    @Test
     void furtherColumnsOfALateRowKeepTheirValues() throws Exception {
         shop.database().tell("ALTER TABLE m2_catalog_product_price_cl ADD store_id INT, ADD attribute_id VARCHAR(9)");
         MysqlProbe slow = overtakenChange();

@@ -65,6 +65,25 @@ final class LockWaitsIT extends PhpScriptFixture {
     }
 
     @Test
+    void onlyTheFirstWaitIsLongUntilTheViewRisksStarving() throws Exception {
+        shop.change(PRICE, 1);
+        shop.change(GRID, 1);
+        shop.set("time", "1000");
+        timeOutOnce();
+        shop.set("fault-before-" + GRID, "logged-timeout");
+        scheduledRun();
+        for (String time : new String[] {"1299", "1300"}) {
+            shop.set("time", time);
+            timeOutOnce();
+            scheduledRun();
+        }
+        assertThat(shop.trace())
+                .filteredOn(line -> line.startsWith("waited"))
+                .containsExactly("waited 10", "waited 1", "waited 3", "waited 10");
+        assertThat(indexed(GRID)).containsExactly(1);
+    }
+
+    @Test
     void deadlockIsRetriedAndThenPostponed() throws Exception {
         shop.change(PRICE, 1);
         shop.set("fault-" + PRICE, "deadlock");
