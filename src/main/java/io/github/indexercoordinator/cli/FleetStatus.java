@@ -8,7 +8,7 @@ import io.github.indexercoordinator.fleet.Member;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.http.StatusJson;
 import io.github.indexercoordinator.lock.LockStatus;
-import io.github.indexercoordinator.magento.ViewBacklog;
+import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.HashSet;

@@ -16,7 +16,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.RunInfo;
-import io.github.indexercoordinator.magento.ViewBacklog;
+import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.github.indexercoordinator.node.FleetSide;
 import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;

@@ -18,7 +18,7 @@ import io.github.indexercoordinator.lock.LockStatus.State;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
-import io.github.indexercoordinator.magento.ViewBacklog;
+import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;
 import java.time.Duration;

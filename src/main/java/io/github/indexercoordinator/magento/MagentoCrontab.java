@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.StrangersFile;
+import io.github.indexercoordinator.magento.install.ModuleFolders;
+import io.github.indexercoordinator.magento.install.XmlFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 /**
- * An installation of Magento: what its files say, which indexers it has, how its commands tell what came of them, and the marks that they
- * leave in its database.
+ * The entry points for reading a Magento installation: {@code MagentoInstallations} for its settings and indexers, and
+ * {@code MagentoCrontab} for its crontab lines.
  */
 @NullMarked
 package io.github.indexercoordinator.magento;

@@ -4,13 +4,14 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.Problem;
-import io.github.indexercoordinator.magento.BacklogWatch;
-import io.github.indexercoordinator.magento.ChangelogWatch;
-import io.github.indexercoordinator.magento.MagentoPlans;
-import io.github.indexercoordinator.magento.ShopFault;
-import io.github.indexercoordinator.magento.ShopJobs;
-import io.github.indexercoordinator.magento.ShopMonitor;
-import io.github.indexercoordinator.magento.ViewBacklog;
+import io.github.indexercoordinator.magento.plan.MagentoPlans;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.magento.watch.BacklogWatch;
+import io.github.indexercoordinator.magento.watch.Backlogs;
+import io.github.indexercoordinator.magento.watch.ChangelogWatch;
+import io.github.indexercoordinator.magento.watch.ShopFault;
+import io.github.indexercoordinator.magento.watch.ShopMonitor;
+import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.time.VertxTimers;
@@ -47,7 +48,7 @@ final class MagentoSide {
         this.clock = clock;
         backlogs = servers.shop()
                 .map(shop -> new BacklogWatch(
-                        () -> jobs().backlogs(shop).of(live.jobs().keySet()), new VertxTimers(vertx)));
+                        () -> new Backlogs(jobs(), shop).of(live.jobs().keySet()), new VertxTimers(vertx)));
     }
 
     private ShopJobs jobs() {

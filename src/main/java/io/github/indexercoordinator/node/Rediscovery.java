@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.magento.ShopMonitor;
+import io.github.indexercoordinator.magento.watch.ShopMonitor;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.concurrent.ArrayBlockingQueue;

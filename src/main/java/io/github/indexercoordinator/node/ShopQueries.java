@@ -3,11 +3,12 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.link.MysqlReads;
 import io.github.indexercoordinator.lock.LockOperations;
-import io.github.indexercoordinator.magento.Backlogs;
-import io.github.indexercoordinator.magento.ShopDatabase;
-import io.github.indexercoordinator.magento.ShopFault;
-import io.github.indexercoordinator.magento.ShopHealth;
-import io.github.indexercoordinator.magento.ShopJobs;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.magento.plan.StatesInDatabase;
+import io.github.indexercoordinator.magento.watch.Backlogs;
+import io.github.indexercoordinator.magento.watch.ShopFault;
+import io.github.indexercoordinator.magento.watch.ShopHealth;
 import io.github.indexercoordinator.store.Addresses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -21,6 +22,9 @@ import java.util.Optional;
  * Magento or without MySQL, it opens no connection. Thread-safe.
  */
 final class ShopQueries {
+    /** Long enough for two rounds of Magento's cron on a slow server. */
+    private static final Duration RECENT_CRON = Duration.ofMinutes(5);
+
     private final ShopJobs jobs;
     private final Optional<MysqlReads> connection;
     private final Optional<ShopDatabase> database;
@@ -42,12 +46,14 @@ final class ShopQueries {
 
     /** Counts the pending changes of each view. Empty without a database. */
     Optional<Backlogs> backlogs() {
-        return database.map(jobs::backlogs);
+        return database.map(shop -> new Backlogs(jobs, shop));
     }
 
     /** Whether Magento's own cron has recently run its index jobs. False without a database. */
     Future<Boolean> cronStillIndexes() {
-        return database.map(shop -> shop.cronIndexes(Instant.now())).orElseGet(() -> Future.succeededFuture(false));
+        Instant since = Instant.now().minus(RECENT_CRON);
+        return database.map(shop -> new StatesInDatabase(shop).cronSince(since).map(cron -> cron.begun() > 0))
+                .orElseGet(() -> Future.succeededFuture(false));
     }
 
     /** The shop's current faults. Fails if its database or the lock stores are unreachable. */

@@ -46,7 +46,7 @@ record MagentoFlags(ClassLoader release, PhpShop shop) {
     }
 
     private void run(int exitCode, String script, String... arguments) throws Exception {
-        Class<?> scripts = release.loadClass("io.github.indexercoordinator.magento.PhpScript");
+        Class<?> scripts = release.loadClass("io.github.indexercoordinator.magento.plan.PhpScript");
         Field constant = scripts.getField(script);
         Method command = scripts.getDeclaredMethod("command", List.class, Collection.class);
         constant.setAccessible(true);

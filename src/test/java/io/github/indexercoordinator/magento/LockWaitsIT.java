@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

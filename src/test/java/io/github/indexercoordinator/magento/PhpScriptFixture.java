@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.PhpShop;

@@ -3,6 +3,9 @@ package io.github.indexercoordinator.magento;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.magento.watch.ShopReport;
 import io.vertx.core.Future;
 import io.vertx.mysqlclient.MySQLConnection;
 import io.vertx.sqlclient.Row;

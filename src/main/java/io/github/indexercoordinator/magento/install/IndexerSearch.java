@@ -1,0 +1,172 @@
+package io.github.indexercoordinator.magento.install;
+
+import io.github.indexercoordinator.config.NewFile;
+import io.github.indexercoordinator.config.StrangersFile;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the indexers of an installation and their groups. Magento's answer is cached, because asking takes a second or
+ * more. If Magento does not answer, the cached list is used, or else the modules' declarations.
+ *
+ * @param folder where the last answer is kept
+ * @param asRoot whether this is root, who starts nothing of an installation and keeps nothing for it
+ * @param insists whether nothing will do but Magento's own answer
+ * @param mentioned words from the command line, which may name an indexer that a setting has just enabled
+ * @param warnings gets what people should know of the search
+ */
+public record IndexerSearch(
+        BoundedProcess process,
+        Path folder,
+        boolean asRoot,
+        boolean insists,
+        Set<String> mentioned,
+        List<String> warnings) {
+    private static final Duration CACHE_LIFETIME = Duration.ofHours(1);
+    private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.-]{1,64}) +(\\S.*)");
+
+    /**
+     * By id the group, if any. Blocks.
+     *
+     * @throws IOException if it insists on an answer, and there is none
+     */
+    public Map<String, Optional<String>> find(Path root, List<String> program, IndexerGraph graph) throws IOException {
+        Map<String, String> groups = graph.groups();
+        Map<String, Optional<String>> found = new LinkedHashMap<>();
+        for (String id : ids(root, program, graph)) {
+            if (!graph.ids().contains(id)) {
+                warnings.add("magento.discover: no etc/indexer.xml declares the indexer " + id
+                        + "; it is added to the group " + IndexerGraph.CATALOG + " as a precaution");
+                groups.put(id, IndexerGraph.CATALOG);
+            }
+            found.put(id, Optional.ofNullable(groups.get(id)));
+        }
+        return found;
+    }
+
+    private List<String> ids(Path root, List<String> program, IndexerGraph graph) throws IOException {
+        Path file = LastFound.file(folder, root);
+        Optional<LastFound> last = LastFound.read(file);
+        if (last.isPresent() && isCurrent(last.get(), file, graph)) {
+            return last.get().ids();
+        }
+        if (asRoot) {
+            return withoutMagento("root does not start bin/magento, because other users can modify it", last, graph);
+        }
+        try {
+            List<String> ids = info(program, root);
+            keep(file, new LastFound(graph.toString(), ids));
+            return ids;
+        } catch (IOException silent) {
+            if (insists) {
+                throw silent;
+            }
+            return withoutMagento(String.valueOf(silent.getMessage()), last, graph);
+        }
+    }
+
+    /** Store settings enable and disable indexers without changing any declaration. */
+    private boolean isCurrent(LastFound last, Path file, IndexerGraph graph) {
+        return !insists
+                && last.declared().equals(graph.toString())
+                && System.currentTimeMillis() - file.toFile().lastModified() < CACHE_LIFETIME.toMillis()
+                && mentioned.stream().filter(graph.ids()::contains).allMatch(last.ids()::contains);
+    }
+
+    private List<String> withoutMagento(String why, Optional<LastFound> last, IndexerGraph graph) {
+        warnings.add("magento.discover: cannot list Magento's indexers (" + why + "); "
+                + (last.isPresent() ? "using the cached list" : "using the modules' declarations"));
+        return last.map(LastFound::ids).orElseGet(() -> List.copyOf(graph.ids()));
+    }
+
+    private void keep(Path file, LastFound found) {
+        try {
+            found.write(file);
+        } catch (IOException e) {
+            warnings.add("magento.discover: " + file + " cannot be written, so Magento is asked at every start");
+        }
+    }
+
+    /** Asks Magento for their ids; they come in its order. */
+    private List<String> info(List<String> program, Path root) throws IOException {
+        // A program is looked for from our own folder, not from its.
+        List<String> command = new ArrayList<>(program.subList(0, program.size() - 1));
+        command.add(
+                root.resolve(program.get(program.size() - 1)).toAbsolutePath().toString());
+        command.add("indexer:info");
+        List<String> ids = idsIn(process.ask(command, root));
+        if (ids.isEmpty()) {
+            throw new IOException("indexer:info listed no indexers");
+        }
+        return ids;
+    }
+
+    /** What stands as {@code %-40s %s} in the output; warnings of PHP may stand there too. */
+    private static List<String> idsIn(String output) {
+        return output.lines()
+                .map(LINE::matcher)
+                .filter(Matcher::matches)
+                .filter(line -> line.group().equals("%-40s %s".formatted(line.group(1), line.group(2))))
+                .map(line -> line.group(1))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Magento's last good answer, kept for when it gives none, and for as long as nothing has changed that it follows from.
+     *
+     * @param declared what the modules declared at that time
+     * @param ids the indexers that Magento named
+     */
+    private record LastFound(String declared, List<String> ids) {
+        /** The file of an installation, in a folder that several share. */
+        static Path file(Path folder, Path root) {
+            String name = UUID.nameUUIDFromBytes(
+                            root.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8))
+                    .toString();
+            return folder.resolve("indexers-" + name + ".json");
+        }
+
+        /** What is kept; empty if it is nothing that can be used. */
+        static Optional<LastFound> read(Path file) {
+            try {
+                JsonObject json = new JsonObject(StrangersFile.read(file));
+                List<String> ids = json.getJsonArray("ids").stream()
+                        .map(String.class::cast)
+                        .toList();
+                return Optional.of(new LastFound(json.getString("declared"), ids));
+            } catch (IOException | DecodeException | ClassCastException | NullPointerException none) {
+                return Optional.empty();
+            }
+        }
+
+        /** Keeps it. */
+        void write(Path file) throws IOException {
+            Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
+            JsonObject json = new JsonObject().put("declared", declared).put("ids", new JsonArray(ids));
+            Path draft = NewFile.write(file, json.encode());
+            try {
+                // So that nobody reads half of it.
+                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(draft);
+            }
+        }
+    }
+}

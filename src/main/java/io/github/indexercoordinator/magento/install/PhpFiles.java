@@ -1,0 +1,64 @@
+package io.github.indexercoordinator.magento.install;
+
+import io.github.indexercoordinator.config.StrangersFile;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads files of Magento's configuration: by the PHP that is there, or by ourselves.
+ *
+ * @param php the program that reads them best; it may be missing
+ * @param root whether this is root, who executes nothing that others can write
+ */
+public record PhpFiles(String php, BoundedProcess process, boolean root) {
+    // What the file itself prints must not come before the answer.
+    private static final String SCRIPT = "ob_start(); error_reporting(0);"
+            + " $values = (static function ($file) { return include $file; })($argv[1]);"
+            + " ob_end_clean(); echo json_encode($values, JSON_PARTIAL_OUTPUT_ON_ERROR);";
+
+    /** By PHP, which executes the file; without PHP, and as root, as {@link #plain}. */
+    public PhpArray worked(Path file) throws IOException {
+        Optional<PhpArray> worked = root ? Optional.empty() : byPhp(file);
+        return worked.isPresent() ? worked.get() : plain(file);
+    }
+
+    private Optional<PhpArray> byPhp(Path file) {
+        try {
+            String answer = process.ask(List.of(php, "-r", SCRIPT, "--", file.toString()), file.resolveSibling(""));
+            Map<String, String> values = new LinkedHashMap<>();
+            flatten("", new JsonObject(answer), values);
+            return Optional.of(new PhpArray(values, List.of()));
+        } catch (IOException | DecodeException | ClassCastException none) {
+            return Optional.empty();
+        }
+    }
+
+    private static void flatten(String path, @Nullable Object value, Map<String, String> values) {
+        if (value instanceof JsonObject object) {
+            object.forEach(entry -> flatten(join(path, entry.getKey()), entry.getValue(), values));
+        } else if (value instanceof JsonArray array) {
+            for (int i = 0; i < array.size(); i++) {
+                flatten(join(path, String.valueOf(i)), array.getValue(i), values);
+            }
+        } else {
+            values.put(path, value == null || value.equals(false) ? "" : value.equals(true) ? "1" : value.toString());
+        }
+    }
+
+    private static String join(String path, String name) {
+        return path.isEmpty() ? name : path + "/" + name;
+    }
+
+    /** What stands in it plainly; executes nothing. */
+    PhpArray plain(Path file) throws IOException {
+        return PhpArrayReader.read(StrangersFile.read(file));
+    }
+}

@@ -1,0 +1,61 @@
+package io.github.indexercoordinator.magento.install;
+
+import io.github.indexercoordinator.config.StrangersFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.xml.XMLConstants;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
+
+/** Reads XML that others wrote: no document types, and so no entities; nothing is fetched. */
+public final class XmlFile {
+    private XmlFile() {}
+
+    /**
+     * Its root.
+     *
+     * @throws IOException if it cannot be read, or is not XML; names it
+     */
+    public static Element root(Path file) throws IOException {
+        try {
+            return builder()
+                    .parse(new ByteArrayInputStream(StrangersFile.bytes(file)))
+                    .getDocumentElement();
+        } catch (SAXException e) {
+            throw new IOException(file + " is not valid Magento XML: " + e.getMessage(), e);
+        } catch (ParserConfigurationException e) {
+            throw new IllegalStateException("every JVM has this parser", e);
+        }
+    }
+
+    private static DocumentBuilder builder() throws ParserConfigurationException {
+        DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
+        factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
+        factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+        factory.setXIncludeAware(false);
+        factory.setExpandEntityReferences(false);
+        DocumentBuilder builder = factory.newDocumentBuilder();
+        builder.setErrorHandler(new DefaultHandler()); // the standard one writes to standard error
+        return builder;
+    }
+
+    /** The children of this name. */
+    public static List<Element> children(Element parent, String name) {
+        List<Element> found = new ArrayList<>();
+        NodeList nodes = parent.getChildNodes();
+        for (int i = 0; i < nodes.getLength(); i++) {
+            if (nodes.item(i) instanceof Element element && element.getTagName().equals(name)) {
+                found.add(element);
+            }
+        }
+        return found;
+    }
+}

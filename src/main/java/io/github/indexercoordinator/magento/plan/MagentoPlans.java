@@ -1,0 +1,78 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.run.RunPlan;
+import io.github.indexercoordinator.run.RunPlans;
+import io.github.indexercoordinator.run.RunStart;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Chooses the plan for each run on a Magento node. Commands that it does not recognize are judged by their exit code.
+ *
+ * @param database empty if runs must be judged by their output alone
+ * @param reported called after a run that has refreshed the {@link ShopReport}
+ */
+public record MagentoPlans(
+        Supplier<ShopJobs> jobs,
+        Optional<ShopDatabase> database,
+        Runnable reported,
+        InstantSource clock,
+        RandomGenerator random)
+        implements RunPlans {
+    @Override
+    public RunPlan of(RunStart run, IndexerSettings settings) {
+        ShopJobs current = jobs.get();
+        IndexerStates states = database.<IndexerStates>map(
+                        shop -> new StatesInDatabase(shop.withViews(current.views())))
+                .orElse(IndexerStates.UNKNOWN);
+        if (settings.updatesViews()) {
+            return new ViewsPlan(
+                    run, settings.command(), current.indexers(), current.backlogLimits(), states, reported);
+        }
+        if (settings.runsExtensionJobs()) {
+            return new ExtensionJobsPlan(settings.command());
+        }
+        return ReindexCommand.in(settings.command())
+                .map(command -> reindex(run, settings, command, current, states))
+                .orElseGet(() -> RunPlan.of(settings.command()));
+    }
+
+    private RunPlan reindex(
+            RunStart run, IndexerSettings settings, ReindexCommand command, ShopJobs current, IndexerStates states) {
+        Optional<List<String>> php = interpreter(settings, command, current);
+        boolean replacesCron = run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED;
+        RunPlan plan = new ReindexPlan(
+                run,
+                command,
+                current.related(settings.id()),
+                current.configuration()::reindexes,
+                current::lastRuns,
+                states,
+                replacesCron ? php : Optional.empty(),
+                clock,
+                random);
+        // The script that replaces cron records its own checkpoints.
+        if (php.isEmpty() || replacesCron || !command.telling()) {
+            return plan;
+        }
+        Set<String> rebuilt = new TreeSet<>(command.ids());
+        command.ids().forEach(id -> rebuilt.addAll(current.configuration().reindexes(id)));
+        return new CheckpointPlan(PhpScript.BEFORE_REINDEX.command(php.get(), rebuilt), plan);
+    }
+
+    /** The PHP command with which this job can run the scripts of {@code indexCron}; empty if it cannot. */
+    private static Optional<List<String>> interpreter(IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
+        return jobs.indexCron()
+                .filter(cron -> PhpScript.canRunIn(settings))
+                .map(cron -> cron.command().subList(0, cron.command().indexOf(IndexerSettings.UPDATE_VIEWS)))
+                .flatMap(command::interpreter);
+    }
+}

@@ -1,0 +1,66 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JarText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The PHP programs that run the jobs of Magento's {@code index} cron group. They are passed to {@code php -r}, so
+ * nothing is installed in the shop.
+ */
+public enum PhpScript {
+    UPDATE_VIEWS(
+            IndexerSettings.UPDATE_VIEWS,
+            "ExtensionJobs ShopReport PredictedTags WalkerTables PurgeJournal SelectedViews CompleteBatches VersionSet"
+                    + " ChangelogTable ViewRecord ViewQueue ViewDependencies RebuildCheckpoint CompletedRebuilds"
+                    + " BacklogLimits LockWaits ViewUpdater ViewsRun"),
+    BEFORE_REINDEX("before-reindex.php", "VersionSet ChangelogTable RebuildCheckpoint"),
+    REINDEX_INVALID(
+            "reindex-invalid.php", "VersionSet ChangelogTable RebuildCheckpoint SelectedIndexers InvalidIndexes"),
+    EXTENSION_JOBS(IndexerSettings.EXTENSION_JOBS, "ExtensionJobs");
+
+    private static final String BOOTSTRAP = "app/bootstrap.php";
+    private static final String HEADER = "<?php\n\ndeclare(strict_types=1);\n";
+
+    private final String file;
+    private final String source;
+
+    PhpScript(String file, String classes) {
+        this.file = file;
+        // The autoloader comes first, because some of the classes implement Magento's interfaces.
+        source = "/* %s */ declare(strict_types=1); namespace IndexerCoordinator; require '%s';"
+                        .formatted(file, BOOTSTRAP)
+                + Stream.of(("Database Shop CachePurger " + classes).split(" "))
+                        .map(name -> read(name + ".php"))
+                        .collect(Collectors.joining())
+                + read(file);
+    }
+
+    private static String read(String file) {
+        return JarText.read("/magento/" + file).replace(HEADER, "");
+    }
+
+    /** Whether Magento's code is in the job's directory, rather than behind a wrapper that runs it elsewhere. */
+    public static boolean canRunIn(IndexerSettings job) {
+        return Files.isRegularFile(Path.of(job.directory(), BOOTSTRAP));
+    }
+
+    /** Replaces the script's name in a configured command with its source. */
+    List<String> expand(List<String> command) {
+        return command.stream()
+                .flatMap(word -> word.equals(file) ? Stream.of("-r", source, "--") : Stream.of(word))
+                .toList();
+    }
+
+    /** The command that runs this script with the given interpreter. */
+    public List<String> command(List<String> php, Collection<String> arguments) {
+        return Stream.of(php, expand(List.of(file)), arguments)
+                .flatMap(Collection::stream)
+                .toList();
+    }
+}

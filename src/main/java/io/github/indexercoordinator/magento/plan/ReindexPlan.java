@@ -1,0 +1,275 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.run.RunPlan;
+import io.github.indexercoordinator.run.RunResult;
+import io.github.indexercoordinator.run.RunStart;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * A reindex of Magento's, or its cron: takes away the marks that an earlier run has left behind, reindexes, looks whether that was done, and tries
+ * again what may go better. One thing after the other, from whatever thread.
+ */
+final class ReindexPlan implements RunPlan {
+    private static final Logger LOG = LoggerFactory.getLogger(ReindexPlan.class);
+
+    /** A state from further ahead was set by a host whose clock is wrong, or in another time zone. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+
+    private final RunStart run;
+    private final Set<String> related;
+    private final Function<String, List<String>> builds;
+    private final Function<Set<String>, Future<List<RunInfo>>> lastRuns;
+    private final IndexerStates states;
+    private final Optional<List<String>> cronInterpreter;
+    private final InstantSource clock;
+    private final RandomGenerator random;
+
+    private volatile ReindexCommand command;
+    private volatile OutputSigns signs = new OutputSigns();
+    private volatile Map<String, IndexerState> before = Map.of();
+    private volatile Instant begun = Instant.EPOCH;
+    private volatile Tries tries = Tries.NONE;
+    private volatile boolean pollingStatus;
+    private volatile boolean restarted;
+    private volatile List<String> repaired = List.of();
+    /** What was invalid when it began, if it is there for that alone. */
+    private volatile Optional<Set<String>> required = Optional.empty();
+
+    /**
+     * The plan of one run.
+     *
+     * @param related indexers that are built with it, or are excluded from running beside it
+     * @param builds what Magento builds when it is to build an indexer
+     * @param lastRuns of those of some indexers on which nobody works; never fails
+     * @param cronInterpreter if present, Magento's cron job for invalid indexes runs with it instead of the command
+     */
+    ReindexPlan(
+            RunStart run,
+            ReindexCommand command,
+            Set<String> related,
+            Function<String, List<String>> builds,
+            Function<Set<String>, Future<List<RunInfo>>> lastRuns,
+            IndexerStates states,
+            Optional<List<String>> cronInterpreter,
+            InstantSource clock,
+            RandomGenerator random) {
+        this.run = run;
+        this.command = command;
+        this.related = Set.copyOf(related);
+        this.builds = builds;
+        this.lastRuns = lastRuns;
+        this.states = states;
+        this.cronInterpreter = cronInterpreter;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    @Override
+    public Future<Next> begin() {
+        Set<String> all = new LinkedHashSet<>(command.ids());
+        all.addAll(related);
+        return states.of(all)
+                .compose(known -> {
+                    before = known.orElse(Map.of());
+                    required = known.filter(states -> run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED)
+                            .map(ReindexPlan::invalid);
+                    // A reindex never marks a view as being worked on; cron does.
+                    return command.telling() ? Future.succeededFuture(Map.of()) : states.ofViews(all);
+                })
+                .compose(views -> rules(before, views)
+                        .compose(rules -> repair(leftBehind(before, rules), leftBehind(views, rules))));
+    }
+
+    /** What may have left marks: the run before ours, and the last ones of whom our locks keep out. */
+    private Future<List<LeftBehind>> rules(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
+        LeftBehind own = new LeftBehind(run.repeats(), run.before().info());
+        boolean explained = Stream.concat(indexers.values().stream(), views.values().stream())
+                .filter(IndexerState::working)
+                .allMatch(own::is);
+        return explained
+                ? Future.succeededFuture(List.of(own))
+                : lastRuns.apply(related)
+                        .map(others -> Stream.concat(
+                                        Stream.of(own), others.stream().map(other -> new LeftBehind(false, other)))
+                                .toList());
+    }
+
+    private static Set<String> invalid(Map<String, IndexerState> states) {
+        Map<String, IndexerState> invalid = new TreeMap<>(states);
+        invalid.values().removeIf(state -> !state.invalid());
+        return invalid.keySet();
+    }
+
+    private static Map<String, IndexerState> leftBehind(Map<String, IndexerState> marked, List<LeftBehind> rules) {
+        Map<String, IndexerState> left = new TreeMap<>(marked);
+        left.values().removeIf(state -> rules.stream().noneMatch(rule -> rule.is(state)));
+        return left;
+    }
+
+    private Future<Next> repair(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
+        // Magento decides what is invalid for its own job, which also completes interrupted purges.
+        if (required.isPresent() && cronInterpreter.isEmpty()) {
+            if (required.get().isEmpty() && indexers.isEmpty()) {
+                return Future.succeededFuture(done(Verdict.SUCCEEDED, 0)); // another run has done it meanwhile
+            }
+            command = command.only(required.get());
+        }
+        if (indexers.isEmpty() && views.isEmpty()) {
+            return Future.succeededFuture(reindex(command.telling() ? untilAnotherSecond() : Duration.ZERO));
+        }
+        Set<String> left = new TreeSet<>(indexers.keySet());
+        left.addAll(views.keySet());
+        told(LOG.atWarn())
+                .addKeyValue("left", left)
+                .log("resetting indexers that an interrupted run left marked as working");
+        return states.unmark(indexers, views)
+                .onSuccess(done -> {
+                    repaired = List.copyOf(left);
+                    command = command.and(indexers.keySet());
+                })
+                .onFailure(cause -> told(LOG.atError())
+                        .log(
+                                "cannot reset the indexers: {}; grant UPDATE on indexer_state and mview_state,"
+                                        + " or run bin/magento indexer:reset",
+                                cause.getMessage()))
+                .transform(tried -> Future.succeededFuture(reindex(Duration.ZERO)));
+    }
+
+    /** Magento knows whole seconds only: a build within the second of the last one could not be told from none. */
+    private Duration untilAnotherSecond() {
+        Instant now = clock.instant();
+        return before.values().stream()
+                .flatMap(state -> state.changedAt().stream())
+                .map(second -> Duration.between(now, second.plusSeconds(1)))
+                .filter(left -> !left.isNegative() && left.compareTo(LONGEST_WAIT) <= 0)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+    }
+
+    private Next reindex(Duration delay) {
+        signs = new OutputSigns();
+        begun = clock.instant();
+        List<String> words = pollingStatus ? command.status() : command.words();
+        return new Next.Command(
+                cronInterpreter
+                        .map(php -> PhpScript.REINDEX_INVALID.command(php, new TreeSet<>(related)))
+                        .orElse(words),
+                delay);
+    }
+
+    @Override
+    public void heard(String line) {
+        signs.add(line);
+    }
+
+    @Override
+    public Future<Next> ended(int exitCode) {
+        if (cronInterpreter.isPresent()) {
+            return cronJobEnded(exitCode);
+        }
+        if (pollingStatus) {
+            pollingStatus = signs.all().contains(OutputSigns.Sign.PROCESSING);
+            return Future.succeededFuture(pollingStatus ? next(Verdict.MAGENTO_LOCKED, 1) : reindex(Duration.ZERO));
+        }
+        if (!command.telling()) {
+            return (command.cronOfIndexers() ? states.cronSince(begun) : Future.succeededFuture(CronJobs.UNKNOWN))
+                    .map(jobs -> {
+                        if (jobs.failed()) {
+                            told(LOG.atError()).log("a Magento cron job failed: {}", jobs.error());
+                        }
+                        return next(Verdict.ofCron(exitCode, signs.all(), jobs), exitCode);
+                    });
+        }
+        Set<String> more = new LinkedHashSet<>();
+        command.ids().forEach(id -> more.addAll(builds.apply(id)));
+        more.removeAll(command.ids());
+        Set<String> all = new LinkedHashSet<>(command.ids());
+        all.addAll(more);
+        return states.of(all).map(after -> {
+            Set<String> unbuilt = Unbuilt.of(command.ids(), more, before, after);
+            // Whatever comes next, what is built already is not built again.
+            command = command.only(unbuilt);
+            // Magento would skip a busy indexer and rebuild its dependents on every attempt.
+            pollingStatus = unbuilt.stream()
+                    .anyMatch(id -> builds.apply(id).size() > 1
+                            && after.orElse(Map.of())
+                                    .getOrDefault(id, IndexerState.UNKNOWN)
+                                    .working());
+            return next(Verdict.of(exitCode, signs.all(), unbuilt.isEmpty()), exitCode);
+        });
+    }
+
+    private Future<Next> cronJobEnded(int exitCode) {
+        if (exitCode == 0) {
+            return Future.succeededFuture(done(Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN), exitCode));
+        }
+        return states.of(related).map(after -> {
+            // If PHP died between marking an index valid and purging, no state would cause another run.
+            if (exitCode > 1
+                    && !restarted
+                    && after.orElse(Map.of()).values().stream().noneMatch(IndexerState::working)) {
+                restarted = true;
+                return reindex(Duration.ZERO);
+            }
+            return next(Verdict.of(exitCode, signs.all(), false), exitCode);
+        });
+    }
+
+    private Next next(Verdict verdict, int exitCode) {
+        tries = tries.plus(verdict);
+        Optional<Duration> again = tries.next(verdict, random.nextDouble());
+        again.ifPresent(delay -> told(LOG.atInfo())
+                .addKeyValue("detail", verdict.detail().orElse(""))
+                .log("retrying in {} ms under the same lock", delay.toMillis()));
+        return again.map(this::reindex).orElseGet(() -> done(verdict, exitCode));
+    }
+
+    private Next done(Verdict verdict, int exitCode) {
+        advice(verdict)
+                .ifPresent(advice -> told(LOG.atError())
+                        .addKeyValue("detail", verdict.detail().orElse(""))
+                        .log(advice));
+        return new Next.Done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), repaired));
+    }
+
+    private static Optional<String> advice(Verdict verdict) {
+        return switch (verdict) {
+            case NO_OP ->
+                Optional.of("the command reported success, but Magento skipped an index;"
+                        + " check for another reindex or a stale \"working\" state with bin/magento indexer:status");
+            case MAGENTO_LOCKED ->
+                Optional.of("Magento reports that another process is building the index;"
+                        + " if none is, run bin/magento indexer:reset and trigger the job again");
+            case NEEDS_REPAIR ->
+                Optional.of("a replica or temporary index table is missing;"
+                        + " recreate it with bin/magento setup:upgrade or CREATE TABLE ... LIKE");
+            case CRON_DISABLED ->
+                Optional.of("Magento's cron is disabled, so nothing was reindexed;"
+                        + " remove 'cron' => ['enabled' => 0] from app/etc/env.php");
+            default -> Optional.empty();
+        };
+    }
+
+    private LoggingEventBuilder told(LoggingEventBuilder line) {
+        return line.addKeyValue("indexer", run.indexer()).addKeyValue("run", run.id());
+    }
+}

@@ -1,0 +1,96 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Relates the jobs of one configuration to Magento's indexers.
+ *
+ * @param locks reads a lock by name
+ */
+public record ShopJobs(Configuration configuration, Function<String, Future<LockStatus>> locks) {
+    public Collection<IndexerSettings> all() {
+        return configuration.indexers().values();
+    }
+
+    /** The job that replaces Magento's cron group, if there is one. */
+    public Optional<IndexerSettings> indexCron() {
+        return all().stream().filter(IndexerSettings::updatesViews).findFirst();
+    }
+
+    /** The view id of each declared indexer. */
+    public Map<String, String> views() {
+        return configuration.magento().map(MagentoSettings::views).orElse(Map.of());
+    }
+
+    /** All names that may have a row in Magento's state tables. */
+    public Set<String> indexers() {
+        Set<String> indexers = new TreeSet<>(configuration.indexers().keySet());
+        indexers.addAll(views().keySet());
+        return indexers;
+    }
+
+    /** The indexers that a job builds, or that its locks exclude. */
+    public Set<String> related(String job) {
+        Set<String> related = new LinkedHashSet<>(configuration.reindexes(job));
+        all().stream()
+                .map(IndexerSettings::id)
+                .filter(other -> !Collections.disjoint(configuration.groupLocks(job), configuration.groupLocks(other)))
+                .forEach(related::add);
+        return related;
+    }
+
+    Map<String, Integer> backlogLimits() {
+        return all().stream()
+                .filter(job -> job.whenBehind() > 0 && !job.updatesViews())
+                .collect(Collectors.toMap(IndexerSettings::id, IndexerSettings::whenBehind));
+    }
+
+    /** The last runs of those jobs that are known to be idle. Never fails. */
+    Future<List<RunInfo>> lastRuns(Set<String> jobs) {
+        List<Future<LockStatus>> reads = jobs.stream()
+                .filter(configuration.indexers()::containsKey)
+                .map(locks)
+                .toList();
+        return Future.join(reads)
+                .transform(done -> Future.succeededFuture(reads.stream()
+                        .filter(Future::succeeded)
+                        .map(Future::result)
+                        .filter(lock -> lock.holder().isEmpty())
+                        .map(lock -> lock.ledger().last().info())
+                        .toList()));
+    }
+
+    /** Whether a run in progress accounts for this state of an indexer or of its view. */
+    public Future<Boolean> explains(String indexer, IndexerState state) {
+        List<Future<Boolean>> answers = new ArrayList<>();
+        all().stream()
+                .filter(job -> configuration.reindexes(job.id()).contains(indexer))
+                .flatMap(job -> job.lockNames().stream())
+                .distinct()
+                .forEach(name ->
+                        answers.add(locks.apply(name).map(lock -> lock.holder().isPresent())));
+        // These jobs run often, so they account only for what was marked during their current run.
+        all().stream()
+                .filter(job -> job.updatesViews() || job.runsExtensionJobs())
+                .forEach(job -> answers.add(locks.apply(job.id())
+                        .map(lock -> lock.holder().isPresent()
+                                && new LeftBehind(false, lock.ledger().last().info()).is(state))));
+        return Future.all(answers).map(done -> answers.stream().anyMatch(Future::result));
+    }
+}

@@ -1,0 +1,145 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.vertx.core.Future;
+import io.vertx.sqlclient.Row;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code indexer_state} and {@code mview_state}, each read with one short question. */
+public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
+    private static final Logger LOG = LoggerFactory.getLogger(StatesInDatabase.class);
+
+    /** One of the two tables, and what a row says that nobody works on. */
+    private enum Table {
+        INDEXERS("indexer_state", "indexer_id", "invalid"),
+        VIEWS("mview_state", "view_id", "idle");
+
+        private final String title;
+        private final String id;
+        private final String unmarked;
+
+        Table(String title, String id, String unmarked) {
+            this.title = title;
+            this.id = id;
+            this.unmarked = unmarked;
+        }
+    }
+
+    @Override
+    public Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {
+        return readIndexers(indexers).map(Optional::of).otherwise(silent -> {
+            LOG.warn("cannot read indexer_state; runs are judged by their output: {}", silent.getMessage());
+            return Optional.empty();
+        });
+    }
+
+    @Override
+    public Future<Map<String, IndexerState>> ofViews(Set<String> indexers) {
+        return readViews(indexers).otherwise(cause -> {
+            LOG.warn("cannot read mview_state: {}", cause.getMessage());
+            return Map.of();
+        });
+    }
+
+    public Future<Map<String, IndexerState>> readIndexers(Set<String> indexers) {
+        return read(Table.INDEXERS, indexers);
+    }
+
+    /** The states of the views, by indexer. */
+    public Future<Map<String, IndexerState>> readViews(Set<String> indexers) {
+        Map<String, String> owners = new LinkedHashMap<>();
+        indexers.forEach(indexer -> owners.put(database.viewOf(indexer), indexer));
+        return read(Table.VIEWS, owners.keySet()).map(views -> {
+            Map<String, IndexerState> states = new HashMap<>();
+            views.forEach((view, state) -> states.put(owners.getOrDefault(view, view), state));
+            return states;
+        });
+    }
+
+    private Future<Map<String, IndexerState>> read(Table table, Set<String> ids) {
+        if (ids.isEmpty()) {
+            return Future.succeededFuture(Map.of());
+        }
+        // Ids hold letters, digits, "_", "." and "-" only.
+        String list = ids.stream().map(id -> "'" + id + "'").collect(Collectors.joining(", "));
+        String question =
+                "SELECT %2$s AS id, status, DATE_FORMAT(updated, '%%Y-%%m-%%d %%H:%%i:%%s') AS updated FROM %1$s"
+                        + " WHERE %2$s IN (%3$s)";
+        return database.ask(question.formatted(database.table(table.title), table.id, list))
+                .map(rows -> {
+                    Map<String, IndexerState> states = new HashMap<>();
+                    for (Row row : rows) {
+                        states.put(row.getString("id"), new IndexerState(text(row, "status"), text(row, "updated")));
+                    }
+                    return states;
+                });
+    }
+
+    private static String text(Row row, String column) {
+        return Objects.requireNonNullElse(row.getString(column), "");
+    }
+
+    @Override
+    public Future<CronJobs> cronSince(Instant moment) {
+        String since = "FROM_UNIXTIME(" + moment.getEpochSecond() + ")";
+        return database.ask("""
+                        SELECT COALESCE(SUM(executed_at >= %1$s), 0) AS begun,
+                          COALESCE(SUM(status = 'pending' AND scheduled_at <= %1$s), 0) AS due,
+                          COALESCE(SUM(status = 'error' AND executed_at >= %1$s), 0) AS failed,
+                          LEFT(COALESCE(MAX(IF(status = 'error' AND executed_at >= %1$s, messages, '')), ''), 300) AS error
+                        FROM %2$s WHERE job_code LIKE 'indexer\\_%%'
+                        """.formatted(since, database.table("cron_schedule")))
+                .map(rows -> {
+                    Row row = rows.iterator().next();
+                    return new CronJobs(
+                            row.getLong("begun"), row.getLong("due"), row.getLong("failed") > 0, text(row, "error"));
+                })
+                .otherwise(silent -> {
+                    LOG.warn("cannot read cron_schedule; cron:run is judged by its exit code: {}", silent.getMessage());
+                    return CronJobs.UNKNOWN;
+                });
+    }
+
+    @Override
+    public Future<Void> unmark(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
+        Map<String, IndexerState> byView = new LinkedHashMap<>();
+        views.forEach((indexer, state) -> byView.put(database.viewOf(indexer), state));
+        return unmark(Table.INDEXERS, indexers)
+                .compose(done -> resumeViews(indexers.keySet()))
+                .compose(done -> unmark(Table.VIEWS, byView));
+    }
+
+    /** Whoever builds an index suspends its view; without that the changes would wait until it is built. */
+    private Future<Void> resumeViews(Set<String> indexers) {
+        if (indexers.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        String views = indexers.stream()
+                .map(indexer -> "'" + database.viewOf(indexer) + "'")
+                .collect(Collectors.joining(", "));
+        return database.change("UPDATE %s SET status = 'idle' WHERE status = 'suspended' AND view_id IN (%s)"
+                        .formatted(database.table("mview_state"), views))
+                .mapEmpty();
+    }
+
+    private Future<Void> unmark(Table table, Map<String, IndexerState> marks) {
+        if (marks.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        String found = marks.entrySet().stream()
+                .map(mark -> "('" + mark.getKey() + "', '" + mark.getValue().updated() + "')")
+                .collect(Collectors.joining(", "));
+        return database.change("UPDATE %s SET status = '%s' WHERE status = 'working' AND (%s, updated) IN (%s)"
+                        .formatted(database.table(table.title), table.unmarked, table.id, found))
+                .mapEmpty();
+    }
+}

@@ -1,0 +1,118 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.run.RunPlan;
+import io.github.indexercoordinator.run.RunResult;
+import io.github.indexercoordinator.run.RunStart;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the views of all indexers up to date, beside whatever is reindexed in full: Magento suspends the views of that itself. Its command
+ * is {@code php} with a text of ours, for Magento's command line can do this only together with full reindexes.
+ */
+final class ViewsPlan implements RunPlan {
+    private static final Logger LOG = LoggerFactory.getLogger(ViewsPlan.class);
+
+    private final RunStart run;
+    private final List<String> words;
+    private final Map<String, Integer> whenBehind;
+    private final Set<String> indexers;
+    private final IndexerStates states;
+    private final OutputSigns signs = new OutputSigns();
+    private final Set<String> repaired = new ConcurrentSkipListSet<>();
+    private final Runnable reported;
+    private final boolean viewsOnly;
+    private boolean again;
+
+    /**
+     * The plan of one run.
+     *
+     * @param indexers whose views there may be
+     * @param whenBehind by indexer, how many changes are too many to be taken up one by one
+     */
+    ViewsPlan(
+            RunStart run,
+            List<String> words,
+            Set<String> indexers,
+            Map<String, Integer> whenBehind,
+            IndexerStates states,
+            Runnable reported) {
+        this.run = run;
+        this.words = List.copyOf(words);
+        this.whenBehind = new TreeMap<>(whenBehind);
+        this.indexers = Set.copyOf(indexers);
+        this.states = states;
+        this.reported = reported;
+        viewsOnly = run.run().info().origin() == TriggerOrigin.CHANGELOG;
+    }
+
+    @Override
+    public Future<Next> begin() {
+        return next(new LeftBehind(run.repeats(), run.before().info()));
+    }
+
+    private Future<Next> next(LeftBehind rule) {
+        return states.ofViews(indexers)
+                .compose(views -> repair(views, rule))
+                .map(done -> new Next.Command(command(), Duration.ZERO));
+    }
+
+    /** Magento passes over a view that is marked as being worked on, for ever. It goes on where it was. */
+    private Future<?> repair(Map<String, IndexerState> views, LeftBehind rule) {
+        Map<String, IndexerState> left = new TreeMap<>(views);
+        left.values().removeIf(view -> !rule.is(view));
+        if (left.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return states.unmark(Map.of(), left)
+                .onSuccess(done -> repaired.addAll(left.keySet()))
+                .onFailure(cause -> LOG.atError()
+                        .addKeyValue("indexer", run.indexer())
+                        .addKeyValue("run", run.id())
+                        .addKeyValue("left", left.keySet())
+                        .log(
+                                "cannot reset views that an interrupted run left marked as working: {}",
+                                cause.getMessage()))
+                .otherwiseEmpty();
+    }
+
+    private List<String> command() {
+        List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.expand(words));
+        if (viewsOnly) {
+            command.add("--views-only");
+        }
+        whenBehind.forEach((indexer, changes) -> command.add(indexer + "=" + changes));
+        return command;
+    }
+
+    @Override
+    public void heard(String line) {
+        signs.add(line);
+    }
+
+    @Override
+    public Future<Next> ended(int exitCode) {
+        if (!again && RunResult.of(exitCode).signal().isPresent()) {
+            again = true; // a price should not wait for the next minute as well
+            return next(new LeftBehind(true, run.before().info()));
+        }
+        Verdict verdict = Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN);
+        if (verdict == Verdict.SUCCEEDED && states.equals(IndexerStates.UNKNOWN)) {
+            verdict = Verdict.NO_DATABASE;
+        }
+        if (!viewsOnly) {
+            reported.run();
+        }
+        return Future.succeededFuture(new Next.Done(
+                new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.copyOf(repaired))));
+    }
+}

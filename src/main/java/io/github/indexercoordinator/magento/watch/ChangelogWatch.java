@@ -1,0 +1,112 @@
+package io.github.indexercoordinator.magento.watch;
+
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements {@code magento.watch}: polls the changelogs and triggers a view update when they have moved. */
+public final class ChangelogWatch extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangelogWatch.class);
+    /** Applies after an error or a refused trigger, and while the watch is off, since a reload may turn it on. */
+    private static final Duration SLOW_POLL = Duration.ofSeconds(3);
+
+    private final Supplier<ShopJobs> jobs;
+    private final ShopDatabase database;
+    private final Function<Trigger, Future<JsonObject>> triggers;
+    private final Changelogs changelogs;
+    private final WatchPacing pacing = new WatchPacing();
+    private String lastTrigger = "";
+    private boolean failing;
+    private boolean stopped;
+
+    public ChangelogWatch(
+            Supplier<ShopJobs> jobs,
+            ShopDatabase database,
+            Function<Trigger, Future<JsonObject>> triggers,
+            InstantSource clock) {
+        this.jobs = jobs;
+        this.database = database;
+        this.triggers = triggers;
+        changelogs = new Changelogs(clock);
+    }
+
+    @Override
+    public Future<?> start() {
+        pollAfter(Duration.ofSeconds(1));
+        return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<?> stop() {
+        stopped = true;
+        return Future.succeededFuture();
+    }
+
+    private void pollAfter(Duration delay) {
+        vertx.setTimer(
+                Math.max(1, delay.toMillis()),
+                due -> poll().onComplete(result -> context.runOnContext(back -> polled(result))));
+    }
+
+    private void polled(AsyncResult<Duration> result) {
+        if (stopped) {
+            return;
+        }
+        if (result.failed() && !failing) {
+            LOG.warn(
+                    "magento.watch cannot poll; changes wait for the scheduled run: {}",
+                    result.cause().getMessage());
+        }
+        failing = result.failed();
+        pollAfter(failing ? SLOW_POLL : result.result());
+    }
+
+    /** Returns the time until the next poll. */
+    private Future<Duration> poll() {
+        ShopJobs current = jobs.get();
+        Duration interval =
+                current.configuration().magento().map(MagentoSettings::watch).orElse(Duration.ZERO);
+        Optional<IndexerSettings> job = current.indexCron()
+                .filter(cron ->
+                        cron.policy().nodes().matches(current.configuration().node()));
+        if (interval.isZero() || job.isEmpty()) {
+            return Future.succeededFuture(SLOW_POLL);
+        }
+        return changelogs
+                .pending(database.withViews(current.views()))
+                .compose(pending -> pending.isEmpty()
+                        ? Future.succeededFuture(interval)
+                        : current.locks().apply(job.get().id()).compose(lock -> triggerIfDue(pending, lock, interval)));
+    }
+
+    private Future<Duration> triggerIfDue(Map<String, Long> pending, LockStatus lock, Duration interval) {
+        Duration delay = pacing.delay(pending, lock).orElse(interval);
+        if (!delay.isZero()) {
+            return Future.succeededFuture(Collections.min(List.of(delay, interval)));
+        }
+        // Every node derives the same id, so the fleet gets one run after each previous run.
+        String id = "changelog-" + lock.ledger().fence();
+        Duration next = id.equals(lastTrigger) ? interval.plus(SLOW_POLL) : interval;
+        lastTrigger = id;
+        return triggers.apply(Trigger.from(TriggerOrigin.CHANGELOG, lock.name(), id))
+                .map(next);
+    }
+}

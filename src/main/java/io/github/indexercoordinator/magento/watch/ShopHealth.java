@@ -1,0 +1,118 @@
+package io.github.indexercoordinator.magento.watch;
+
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.link.LinkFailure;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.IndexerState;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.magento.plan.StatesInDatabase;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds problems in a Magento shop, for the fleet's problem list and for {@code doctor}.
+ *
+ * @param markGrace how long a "working" state that no run accounts for is tolerated
+ */
+public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duration markGrace) {
+
+    private static final Duration INVALID_GRACE = Duration.ofMinutes(10);
+    /** MySQL's errors for a denied statement and for a missing table. */
+    private static final Set<String> SETUP_ERRORS = Set.of("1142", "1146");
+
+    /** Fails if the database or the lock stores are unreachable. */
+    public Future<List<ShopFault>> read(Instant now) {
+        if (database.isEmpty()) {
+            return Future.succeededFuture(setup(
+                    "magento.indexCron cannot rebuild invalid indexes without Magento's database.",
+                    "Set mysql.uri to Magento's database, or provide the variables that app/etc/env.php reads."));
+        }
+        StatesInDatabase states = new StatesInDatabase(database.get().withViews(jobs.views()));
+        Future<Map<String, IndexerState>> indexers = states.readIndexers(jobs.indexers());
+        Future<Map<String, IndexerState>> views = states.readViews(jobs.indexers());
+        Future<Optional<ShopReport>> report = ShopReport.read(database.get()).otherwise(Optional.empty());
+        return Future.all(indexers, views, report)
+                .compose(all -> problems(indexers.result(), views.result(), report.result(), now))
+                .recover(cause -> cause instanceof LinkFailure error && SETUP_ERRORS.contains(error.code())
+                        ? Future.succeededFuture(
+                                setup(
+                                        "magento.indexCron cannot read Magento's state tables: " + error.getMessage(),
+                                        "Point mysql.uri at Magento's database, and grant SELECT and UPDATE on indexer_state and mview_state."))
+                        : Future.failedFuture(cause));
+    }
+
+    private Future<List<ShopFault>> problems(
+            Map<String, IndexerState> indexers,
+            Map<String, IndexerState> views,
+            Optional<ShopReport> report,
+            Instant now) {
+        // Disabled indexers, such as the flat catalog, keep their rows.
+        Set<String> enabled = report.map(ShopReport::indexers)
+                .orElse(jobs.configuration().indexers().keySet());
+        List<Future<List<ShopFault>>> found = new ArrayList<>();
+        found.add(Future.succeededFuture(report.map(this::missingJobs).orElse(List.of())));
+        for (String id : new TreeSet<>(enabled)) {
+            IndexerState indexer = indexers.getOrDefault(id, IndexerState.UNKNOWN);
+            IndexerState mark = indexer.working() ? indexer : views.getOrDefault(id, IndexerState.UNKNOWN);
+            if (mark.blocksUpdates()) {
+                found.add(unlessExplained(stuck(id, ViewBacklog.Fault.WORKING_ALONE), mark, now.minus(markGrace)));
+            }
+            if (indexer.invalid()) {
+                ShopFault invalid = new ShopFault(
+                        ShopFault.Kind.INDEX_INVALID,
+                        id,
+                        id + " requires a full reindex, and none is running.",
+                        "Check whether its job is paused or failing, then run: indexer-coordinator trigger " + id);
+                found.add(unlessExplained(invalid, indexer, now.minus(INVALID_GRACE)));
+            }
+        }
+        return Future.all(found)
+                .map(all ->
+                        found.stream().flatMap(each -> each.result().stream()).toList());
+    }
+
+    static ShopFault stuck(String indexer, ViewBacklog.Fault fault) {
+        return new ShopFault(
+                ShopFault.Kind.VIEW_STUCK,
+                indexer,
+                "%s (%s): %s.".formatted(indexer, fault.label(), fault.meaning()),
+                fault.remedy(indexer));
+    }
+
+    private Future<List<ShopFault>> unlessExplained(ShopFault problem, IndexerState state, Instant toleratedAfter) {
+        if (state.changedAt().filter(toleratedAfter::isBefore).isPresent()) {
+            return Future.succeededFuture(List.of());
+        }
+        ShopFault dated = state.changedAt().map(problem::withSince).orElse(problem);
+        return jobs.explains(problem.subject(), state).map(explained -> explained ? List.of() : List.of(dated));
+    }
+
+    private List<ShopFault> missingJobs(ShopReport report) {
+        Set<String> missing = new TreeSet<>(report.indexers());
+        if (jobs.configuration().magento().filter(MagentoSettings::discover).isPresent()) {
+            // Discovery is about to add the others.
+            missing.retainAll(jobs.configuration().indexers().keySet());
+        }
+        jobs.all().stream().filter(InvalidWatch::rebuildsItsIndexer).forEach(job -> missing.remove(job.id()));
+        return missing.isEmpty()
+                ? List.of()
+                : setup(
+                        "magento.indexCron has no job to rebuild these indexes: " + String.join(", ", missing) + ".",
+                        "Set magento.discover: true, or give each indexer a job of the same name that runs indexer:reindex.");
+    }
+
+    private List<ShopFault> setup(String summary, String remedy) {
+        return jobs
+                .indexCron()
+                .map(job -> new ShopFault(ShopFault.Kind.MAGENTO_SETUP, job.id(), summary, remedy))
+                .stream()
+                .toList();
+    }
+}

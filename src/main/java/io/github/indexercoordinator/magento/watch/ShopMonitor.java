@@ -1,0 +1,150 @@
+package io.github.indexercoordinator.magento.watch;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.magento.plan.StatesInDatabase;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.github.indexercoordinator.trigger.TriggerDecisions;
+import io.github.indexercoordinator.trigger.TriggerSlot;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the shop's state twice a minute. It triggers invalid indexers and extension jobs, requests indexer discovery,
+ * and keeps the list of the shop's problems.
+ */
+public final class ShopMonitor extends VerticleBase {
+    /** The local event bus address on which indexer discovery is requested. */
+    public static final String DISCOVER = "indexer.magento.discover";
+    /** The local event bus address that announces a new report from Magento. */
+    public static final String REPORTED = "indexer.magento.reported";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShopMonitor.class);
+    private static final long INTERVAL_MS = 30_000;
+    /** Leaves time for the stores to connect. */
+    private static final long FIRST_POLL_MS = 3_000;
+
+    private static final Duration MARK_GRACE = Duration.ofMinutes(3);
+    private static final TriggerSlot MINUTE = new TriggerSlot(Duration.ofMinutes(1));
+
+    private final Supplier<ShopJobs> jobs;
+    private final Optional<ShopDatabase> database;
+    private final Function<Trigger, Future<JsonObject>> triggers;
+    private final InstantSource clock;
+    private final DiscoverySchedule discovery = new DiscoverySchedule();
+    private volatile String triggeredMinute = "";
+    private volatile Optional<List<ShopFault>> problems = Optional.empty();
+
+    public ShopMonitor(
+            Supplier<ShopJobs> jobs,
+            Optional<ShopDatabase> database,
+            Function<Trigger, Future<JsonObject>> triggers,
+            InstantSource clock) {
+        this.jobs = jobs;
+        this.database = database;
+        this.triggers = triggers;
+        this.clock = clock;
+    }
+
+    /** The problems that the last poll found; empty if it failed. May be called from any thread. */
+    public Optional<List<ShopFault>> problems() {
+        return problems;
+    }
+
+    @Override
+    public Future<?> start() {
+        vertx.setTimer(FIRST_POLL_MS, due -> {
+            poll();
+            scheduleNextPoll();
+        });
+        return vertx.eventBus().localConsumer(REPORTED, message -> poll()).completion();
+    }
+
+    private void scheduleNextPoll() {
+        // Slightly late, so that the timer cannot fire before the minute has begun.
+        vertx.setTimer(INTERVAL_MS - clock.millis() % INTERVAL_MS + 50, due -> {
+            scheduleNextPoll();
+            // On the minute, a full reindex would compete with the scheduled view update.
+            if (clock.millis() / INTERVAL_MS % 2 == 0) {
+                followReport(jobs.get());
+            } else {
+                poll();
+            }
+        });
+    }
+
+    private void poll() {
+        ShopJobs current = jobs.get();
+        followReport(current);
+        triggerInvalid(current)
+                .onFailure(cause -> LOG.debug("cannot check for invalid indexes", cause))
+                .transform(done -> new ShopHealth(current, database, MARK_GRACE).read(clock.instant()))
+                .onSuccess(this::publish)
+                .onFailure(cause -> problems = Optional.empty());
+    }
+
+    private void publish(List<ShopFault> found) {
+        List<ShopFault> known = problems.orElse(List.of());
+        found.stream()
+                .filter(problem -> problem.isError() && !known.contains(problem))
+                .forEach(problem -> LOG.error("{} {}", problem.summary(), problem.remedy()));
+        problems = Optional.of(found);
+    }
+
+    private Future<?> triggerInvalid(ShopJobs current) {
+        if (database.isEmpty() || current.indexCron().isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return new InvalidWatch(
+                        current.all(),
+                        new StatesInDatabase(database.get()),
+                        current::related,
+                        current.locks(),
+                        triggers,
+                        clock)
+                .look();
+    }
+
+    private void followReport(ShopJobs current) {
+        database.filter(shop -> current.indexCron().isPresent())
+                .map(shop -> ShopReport.read(shop).otherwise(Optional.empty()))
+                .orElseGet(() -> Future.succeededFuture(Optional.empty()))
+                .onSuccess(report -> {
+                    if (discovery.isDue(
+                            report, current.configuration().indexers().keySet(), clock.instant())) {
+                        vertx.eventBus().publish(DISCOVER, "", new DeliveryOptions().setLocalOnly(true));
+                    }
+                    current.all().stream()
+                            .filter(IndexerSettings::runsExtensionJobs)
+                            .filter(job -> job.policy()
+                                    .nodes()
+                                    .matches(current.configuration().node()))
+                            // Without a report, only Magento can tell whether a job is due.
+                            .filter(job -> report.map(known -> known.hasJobDue(clock.instant()))
+                                    .orElseGet(() -> PhpScript.canRunIn(job)))
+                            .findFirst()
+                            .ifPresent(this::triggerOncePerMinute);
+                });
+    }
+
+    private void triggerOncePerMinute(IndexerSettings job) {
+        String minute = MINUTE.id(clock.instant());
+        if (!minute.equals(triggeredMinute)) {
+            triggers.apply(new Trigger(job.id(), Optional.of(minute), "schedule"))
+                    .onSuccess(decision -> triggeredMinute = TriggerDecisions.confirms(decision) ? minute : "")
+                    .onFailure(cause -> LOG.debug("cannot trigger the extension jobs", cause));
+        }
+    }
+}

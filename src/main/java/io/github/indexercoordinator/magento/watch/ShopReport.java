@@ -1,0 +1,36 @@
+package io.github.indexercoordinator.magento.watch;
+
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What Magento reported during the last scheduled run of {@code index_cron}. {@code ShopReport.php} writes it.
+ *
+ * @param indexers the enabled indexers
+ * @param fingerprint changes whenever the indexers, their views or their dependencies change
+ * @param nextJob no extension job is due before this time; empty if the group has no such jobs
+ */
+public record ShopReport(Set<String> indexers, String fingerprint, Optional<Instant> nextJob) {
+    /** Empty before the first run. Fails if the table or the record is unreadable. */
+    public static Future<Optional<ShopReport>> read(ShopDatabase database) {
+        return database.ask("SELECT flag_data FROM %s WHERE flag_code = 'indexer_coordinator_report'"
+                        .formatted(database.table("flag")))
+                .map(rows -> rows.stream().findFirst().map(row -> parse(new JsonObject(row.getString(0)))));
+    }
+
+    private static ShopReport parse(JsonObject json) {
+        return new ShopReport(
+                json.getJsonArray("indexers").stream().map(String::valueOf).collect(Collectors.toSet()),
+                json.getString("fingerprint", ""),
+                Optional.ofNullable(json.getLong("nextJob")).map(Instant::ofEpochSecond));
+    }
+
+    boolean hasJobDue(Instant now) {
+        return nextJob.filter(next -> !next.isAfter(now)).isPresent();
+    }
+}

@@ -1,0 +1,83 @@
+package io.github.indexercoordinator.magento.watch;
+
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.RunInfo;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides when pending changes may trigger a view update. It uses the job's ledger and the lock store's clock, so all
+ * nodes reach the same decision. Times are in milliseconds.
+ */
+final class WatchPacing {
+    /** Resting for twice the length of the last run limits runs to a third of the time. */
+    private static final int REST_FACTOR = 2;
+
+    private static final long MINUTE = 60_000;
+    /** Shorter runs do not make room for the scheduled run: it would add latency and save little. */
+    private static final long LONG_RUN = 3_000;
+    /** A view that a run did not advance gets one more run after this delay, and then only the scheduled runs. */
+    private static final long STALL_DELAY = 10_000;
+
+    /** @param stalls the number of runs that started after the change was seen and left the view at this version */
+    private record Progress(long version, long fence, int stalls) {}
+
+    private final Map<String, Progress> progress = new HashMap<>();
+    private long fence = -1;
+    private long lastSeenRunning;
+    private long firstSeenEnded;
+
+    /**
+     * Returns the time until a run may be triggered, which is zero if one is due, or empty if none is wanted.
+     *
+     * @param pending the current version of each view that is behind
+     */
+    Optional<Duration> delay(Map<String, Long> pending, LockStatus job) {
+        long now = job.clock() / 1000;
+        RunInfo last = job.ledger().last().info();
+        boolean free = job.state() == LockStatus.State.IDLE || job.state() == LockStatus.State.FAILING;
+        observe(job, now);
+        progress.keySet().retainAll(pending.keySet());
+        pending.forEach((view, version) -> track(view, version, free && last.kind() == RunKind.JOB));
+        int stalls = progress.values().stream().mapToInt(Progress::stalls).min().orElse(Integer.MAX_VALUE);
+        if (!free || stalls > 1) {
+            return Optional.empty();
+        }
+        if (last.kind() != RunKind.JOB || last.startedAt() == 0) {
+            return Optional.of(Duration.ZERO);
+        }
+        // The recorded end is by another node's clock. This node's observations bound the error.
+        long ended = Math.max(lastSeenRunning, Math.min(last.endedAt(), firstSeenEnded));
+        long length = Math.max(0, ended - last.startedAt());
+        long start = Math.max(now, ended + Math.max(REST_FACTOR * length, stalls * STALL_DELAY));
+        boolean crowdsScheduledRun = length > LONG_RUN && (1 + REST_FACTOR) * length > MINUTE - start % MINUTE;
+        return crowdsScheduledRun && now - ended < MINUTE
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(start - now));
+    }
+
+    private void observe(LockStatus job, long now) {
+        if (fence != job.ledger().fence()) {
+            fence = job.ledger().fence();
+            lastSeenRunning = 0;
+            firstSeenEnded = Long.MAX_VALUE;
+        }
+        if (job.holder().isEmpty()) {
+            firstSeenEnded = Math.min(firstSeenEnded, now);
+        } else if (job.ledger().last().info().endedAt() == 0) {
+            lastSeenRunning = now;
+        }
+    }
+
+    private void track(String view, long version, boolean runEnded) {
+        Progress known = progress.get(view);
+        if (known == null || known.version() != version) {
+            progress.put(view, new Progress(version, fence, 0));
+        } else if (runEnded && known.fence() != fence) {
+            progress.put(view, new Progress(version, fence, known.stalls() + 1));
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.github.indexercoordinator.magento.watch;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.link.MysqlAddress;
+import io.github.indexercoordinator.link.MysqlReads;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.IndexerState;
+import io.github.indexercoordinator.magento.plan.StatesInDatabase;
+import io.github.indexercoordinator.magento.watch.ViewBacklog.Fault;
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.StandInShop;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The changelog of the stand-in's price view, sound and corrupt. */
+final class BacklogsIT {
+    private static final String PRICE = "catalog_product_price";
+
+    private final Vertx vertx = Vertx.vertx();
+    private boolean held;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private StandInShop shop;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private MysqlReads reads;
+
+    @BeforeEach
+    void open() throws Exception {
+        shop = StandInShop.open(MariadbProcess.shared(), "backlog", "m2_", 6379);
+        reads = new MysqlReads(
+                vertx,
+                new MysqlAddress(
+                        shop.uri(),
+                        () -> "",
+                        TlsSettings.STANDARD,
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(60),
+                        "test/reads"));
+    }
+
+    @AfterEach
+    void close() {
+        answer(reads.close());
+        answer(vertx.close());
+    }
+
+    private Map<String, ViewBacklog> look() {
+        ShopDatabase database = new ShopDatabase(reads::ask, reads::change, "m2_");
+        return answer(new Backlogs(database, (indexer, state) -> Future.succeededFuture(held))
+                .of(Set.of(PRICE, "cataloginventory_stock", "customer_grid")));
+    }
+
+    private static Map<String, ViewBacklog> price(long changes, Fault... faults) {
+        return Map.of(PRICE, new ViewBacklog(changes, false, List.of(faults)));
+    }
+
+    @Test
+    void whatHasChangedSinceTheViewWasBroughtUpToDateCountsOnce() throws Exception {
+        assertEquals(price(0), look());
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 6 WHERE entity_id <= 2");
+        assertEquals(price(3), look());
+        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
+        assertEquals(price(2), look());
+    }
+
+    @Test
+    void aChangelogThatWasTidiedUpIsNoFault() throws Exception {
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
+        shop.tell("DELETE FROM @PREFIX@catalog_product_price_cl");
+        assertEquals(price(0), look());
+    }
+
+    @Test
+    void aVersionAheadOfTheChangelogIsAFault() throws Exception {
+        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 500 WHERE view_id = '" + PRICE + "'");
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        assertEquals(price(0, Fault.VERSION_AHEAD), look());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"working", "suspended"})
+    void aViewThatIsMarkedWithNobodyThereIsAFault(String mark) throws Exception {
+        shop.tell("UPDATE @PREFIX@mview_state SET status = '" + mark + "' WHERE view_id = '" + PRICE + "'");
+        assertEquals(price(0, Fault.WORKING_ALONE), look());
+        held = true;
+        assertEquals(price(0), look());
+    }
+
+    @Test
+    void abandonedIndexerIsAFaultEvenIfItIsNotOnSchedule() throws Exception {
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = 'customer_grid'");
+        assertThat(look())
+                .hasEntrySatisfying(
+                        "customer_grid",
+                        backlog -> assertThat(backlog.text()).contains("working-alone", "indexer:reset"));
+    }
+
+    @Test
+    void watchSeesOnlyViewsThatARunCanAdvance() throws Exception {
+        ShopDatabase database = new ShopDatabase(reads::ask, reads::change, "m2_");
+        Changelogs changelogs = new Changelogs(InstantSource.system());
+        shop.tell("UPDATE @PREFIX@mview_state SET mode = 'enabled'");
+        assertThat(answer(changelogs.pending(database))).isEmpty();
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 3");
+        assertThat(answer(changelogs.pending(database))).isEqualTo(Map.of(PRICE, 0L));
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'suspended'");
+        assertThat(answer(changelogs.pending(database))).isEmpty();
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working'");
+        shop.tell("UPDATE @PREFIX@mview_state SET status = 'suspended'");
+        assertThat(answer(changelogs.pending(database))).isEmpty();
+    }
+
+    @Test
+    void moreThanIsCountedIsAFault() throws Exception {
+        shop.tell(
+                "INSERT INTO @PREFIX@catalog_product_price_cl (entity_id) SELECT 7 FROM @PREFIX@catalog_product_entity a"
+                        + " JOIN @PREFIX@catalog_product_entity b JOIN (SELECT 1 UNION SELECT 2 UNION SELECT 3) AS c");
+        assertEquals(Map.of(PRICE, new ViewBacklog(1, true, List.of(Fault.FAR_BEHIND))), look());
+    }
+
+    @Test
+    void aMissingChangelogHidesNoOther() throws Exception {
+        shop.tell("UPDATE @PREFIX@mview_state SET mode = 'enabled' WHERE view_id = 'cataloginventory_stock'");
+        assertEquals(price(0), look());
+    }
+
+    @Test
+    void aViewThatIsNotOnScheduleHasNone() throws Exception {
+        shop.tell("UPDATE @PREFIX@mview_state SET mode = 'disabled'");
+        assertEquals(Map.of(), look());
+    }
+
+    @Test
+    void theViewOfAKilledReindexGoesOnWhenTheMarkIsTakenAway() throws Exception {
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working'");
+        shop.tell("UPDATE @PREFIX@mview_state SET status = 'suspended'");
+        StatesInDatabase states = new StatesInDatabase(
+                new ShopDatabase(reads::ask, reads::change, "m2_", Map.of("customer_grid", "customer_dummy")));
+        Map<String, IndexerState> marks =
+                answer(states.of(Set.of(PRICE, "customer_grid"))).orElseThrow();
+        assertEquals(2, marks.size());
+        answer(states.unmark(marks, Map.of()));
+        assertEquals(
+                List.of("catalog_product_price", "customer_dummy"),
+                shop.ask("SELECT view_id FROM @PREFIX@mview_state WHERE status = 'idle' ORDER BY view_id"));
+        assertEquals("invalid working", shop.state(PRICE) + " " + shop.state("inventory"));
+    }
+
+    @Test
+    void nothingIsWritten() {
+        assertEquals(
+                true,
+                answer(reads.ask("UPDATE m2_mview_state SET version_id = 1")
+                        .transform(told -> Future.succeededFuture(told.failed()))));
+    }
+
+    @Test
+    void whatTheServerRefusesEndsNoOtherQuestion() throws Exception {
+        String price = "SELECT price FROM m2_catalog_product_entity WHERE entity_id = 1";
+        Future<?> refused = reads.change("UPDATE m2_catalog_product_entity SET price = missing");
+        var waiting = reads.ask(price);
+        assertEquals(true, answer(refused.transform(told -> Future.succeededFuture(told.failed()))));
+        assertEquals(1, answer(waiting).size());
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 77");
+        assertEquals(
+                77, answer(reads.ask(price)).iterator().next().getBigDecimal(0).intValue(), "it sees what is new");
+    }
+}

@@ -1,0 +1,143 @@
+package io.github.indexercoordinator.magento.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.magento.plan.IndexerState;
+import io.github.indexercoordinator.magento.plan.IndexerStates;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** For what the watch asks, in a shop whose indexers rule, price and search share a group, and grid has none. */
+final class InvalidWatchTest {
+    private static final Instant NOW = Instant.parse("2026-11-30T10:00:20Z");
+
+    private final Map<String, IndexerState> states = new HashMap<>();
+    private final Set<String> held = new HashSet<>();
+    private final Set<String> paused = new HashSet<>();
+    private final Map<String, RunInfo> last = new HashMap<>();
+    private final List<String> asked = new ArrayList<>();
+    private final InvalidWatch watch = new InvalidWatch(
+            List.of(indexer("rule", "g"), indexer("price", "g"), indexer("search", "g"), indexer("grid", "grid")),
+            new Shop(),
+            id -> id.equals("grid") ? Set.of("grid") : Set.of("rule", "price", "search"),
+            lock -> Future.succeededFuture(status(lock)),
+            this::ask,
+            Clock.fixed(NOW, ZoneOffset.UTC));
+
+    private static IndexerSettings indexer(String id, String group) {
+        return new IndexerSettings(
+                id,
+                List.of("bin/magento", "indexer:reindex", id),
+                "/",
+                Duration.ZERO,
+                Duration.ofSeconds(60),
+                Duration.ofSeconds(10),
+                Duration.ZERO,
+                Duration.ZERO,
+                Map.of(),
+                List.of(group),
+                WhenBusy.SKIP,
+                Optional.empty(),
+                0);
+    }
+
+    private LockStatus status(String lock) {
+        Ledger ledger = new Ledger(
+                new LastRun(1, "web1:1:aaaa", 0, last.getOrDefault(lock, RunInfo.NONE)),
+                0,
+                0,
+                Ledger.NONE.next(),
+                Ledger.NONE.pause(),
+                Map.of(),
+                Map.of());
+        Holder holder = new Holder(lock, "web1:1:aaaa", Optional.empty(), "redis", Optional.empty(), Optional.empty());
+        return new LockStatus(
+                lock,
+                ledger,
+                0,
+                Map.of("redis", held.contains(lock) ? Optional.of(holder) : Optional.empty()),
+                Map.of(),
+                Map.of());
+    }
+
+    private Future<JsonObject> ask(Trigger trigger) {
+        asked.add(trigger.indexer() + " " + trigger.id().orElse(""));
+        return Future.succeededFuture(
+                new JsonObject().put("reason", paused.contains(trigger.indexer()) ? "paused" : "trigger"));
+    }
+
+    private void marked(String status, String... ids) {
+        for (String id : ids) {
+            states.put(id, new IndexerState(status, "2026-11-30 09:00:05"));
+        }
+    }
+
+    private List<String> look() {
+        asked.clear();
+        assertTrue(watch.look().succeeded());
+        return List.copyOf(asked);
+    }
+
+    @Test
+    void ofEachGroupTheFirstThatIsInvalidIsAskedFor() {
+        marked("invalid", "price", "search", "grid");
+        marked("valid", "rule");
+        assertEquals(List.of("price 2026-11-30T10:00Z", "grid 2026-11-30T10:00Z"), look());
+    }
+
+    @Test
+    void nothingIsAskedForWhereSomebodyWorks() {
+        marked("invalid", "price", "grid");
+        held.add("group.g");
+        assertEquals(List.of("grid 2026-11-30T10:00Z"), look());
+    }
+
+    @Test
+    void onePausedIndexerDoesNotKeepTheOthersInvalid() {
+        marked("invalid", "rule", "price");
+        paused.add("rule");
+        assertEquals(List.of("rule 2026-11-30T10:00Z", "price 2026-11-30T10:00Z"), look());
+    }
+
+    @Test
+    void aKilledRunThatNobodyRepeatsIsMadeUpForAndNobodyElsesMarkIsTouched() {
+        marked("working", "search", "grid");
+        long begun = Instant.parse("2026-11-30T09:00:00Z").toEpochMilli();
+        RunInfo failed = RunInfo.exec("web1").startedAt(begun);
+        last.put("price", failed);
+        assertEquals(List.of("price 2026-11-30T10:00Z"), look());
+    }
+
+    private final class Shop implements IndexerStates {
+        @Override
+        public Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {
+            return Future.succeededFuture(Optional.of(states));
+        }
+
+        @Override
+        public Future<Void> unmark(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
+            return Future.failedFuture("the watch changes nothing");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.github.indexercoordinator.magento.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.RunInfo;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Plays ten minutes of polling against a job that also runs once a minute. */
+final class WatchPacingTest {
+    private static final long START = 600_000;
+    private static final long END = 1_200_000;
+
+    private static LockStatus status(long now, long startedAt, long endedAt) {
+        RunInfo run = new RunInfo(
+                "web1",
+                "id",
+                TriggerOrigin.CHANGELOG.source(),
+                RunInfo.Reason.TRIGGER,
+                1,
+                "",
+                "",
+                startedAt,
+                endedAt == 0 ? "" : "succeeded",
+                "",
+                endedAt,
+                RunInfo.Failures.NONE);
+        Ledger ledger = new Ledger(
+                new LastRun(startedAt, "web1:1:a", 0, run),
+                0,
+                0,
+                Ledger.NONE.next(),
+                Ledger.NONE.pause(),
+                Map.of(),
+                Map.of());
+        Holder holder = new Holder("cron", "web1:1:a", Optional.empty(), "redis", Optional.empty(), Optional.empty());
+        return new LockStatus(
+                "cron",
+                ledger,
+                now * 1000,
+                Map.of("redis", Optional.of(holder).filter(held -> endedAt == 0)),
+                Map.of(),
+                Map.of());
+    }
+
+    /** Returns the number of runs, including the ten scheduled ones. */
+    private static int play(long length, long clockSkew, boolean advances) {
+        WatchPacing pacing = new WatchPacing();
+        long started = 1;
+        int runs = 0;
+        for (long now = START; now < END; now += 100) {
+            boolean running = now < started + length;
+            LockStatus status = status(now, started, running ? 0 : started + length + clockSkew);
+            long version = advances ? runs - (running ? 1 : 0) : 0;
+            boolean due = pacing.delay(Map.of("price", version), status)
+                    .filter(Duration::isZero)
+                    .isPresent();
+            assertThat(due && running).isFalse();
+            if (due || (!running && now / 60_000 > started / 60_000)) {
+                started = now;
+                runs++;
+            }
+        }
+        return runs;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 0", "1300, 0", "2900, 0", "7000, 0", "15000, 0", "1000, 30000", "2000, -30000"})
+    void constantChangesTakeAboutAThirdOfTheTime(long length, long clockSkew) {
+        assertThat((double) play(length, clockSkew, true) * length / (END - START))
+                .isBetween(0.2, 0.37);
+    }
+
+    @Test
+    void longRunsAreLeftToTheSchedule() {
+        assertThat(play(40_000, 0, true)).isEqualTo(10);
+    }
+
+    @Test
+    void viewThatDoesNotAdvanceGetsOneExtraRun() {
+        assertThat(play(1000, 0, false)).isEqualTo(11);
+    }
+
+    @Test
+    void stalledViewDoesNotDelayOtherViews() {
+        WatchPacing pacing = new WatchPacing();
+        assertThat(pacing.delay(Map.of("feed", 1L), status(5000, 1000, 2000))).contains(Duration.ZERO);
+        LockStatus afterRun = status(9000, 5000, 6000);
+        assertThat(pacing.delay(Map.of("feed", 1L), afterRun)).contains(Duration.ofSeconds(7));
+        assertThat(pacing.delay(Map.of("feed", 1L, "price", 4L), afterRun)).contains(Duration.ZERO);
+    }
+}
