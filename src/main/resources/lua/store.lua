@@ -7,8 +7,9 @@
 -- If the :paused key has changed, only answers {-1, clock, ledger, value, expiry, previous expiry}.
 -- include tell.lua
 -- include read-ledger.lua
+-- include read-owner.lua
 -- include pause-key.lua
-local call, pcall, book, locks = redis.call, redis.pcall, KEYS[1], tonumber(ARGV[1])
+local call, book, locks = redis.call, KEYS[1], tonumber(ARGV[1])
 local time = call('TIME')
 local now = time[1] .. ('00000' .. time[2]):sub(-6)
 
@@ -16,10 +17,8 @@ local here, strange = read_ledger(book, ARGV[2])
 
 local held, ours = {}, true
 for i = 1, locks do
-  local owner = pcall('GET', KEYS[i + 2])
-  if type(owner) == 'table' then owner = '(not a string)' elseif owner == '' then owner = '(empty)' end
-  held[i] = owner and owner:sub(1, 200) or ''
-  ours = ours and (not owner or owner == ARGV[4])
+  held[i] = read_owner(KEYS[i + 2])
+  ours = ours and (held[i] == '' or held[i] == ARGV[4])
 end
 
 -- A pause does not affect the current holder, so heartbeats and releases skip this check.

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * What people do with the locks, through a node or a command: look, pause, resume, revoke. Changes go to every store that responds, by
@@ -62,9 +63,27 @@ public record LockOperations(LockStores stores) {
 
     /** How an indexer's lock stands now; or that of a group. */
     public Future<LockStatus> status(String name) {
-        List<Future<View>> looks = stores.members().stream()
-                .map(member -> member.store().look(List.of(name)))
+        return merge(
+                name,
+                stores.members().stream()
+                        .map(member -> member.store().look(List.of(name)))
+                        .toList());
+    }
+
+    /** The {@link #status} of each name, in the same order. See {@link LockStore#lookEach} for the limits. */
+    public List<Future<LockStatus>> statusOfEach(List<String> names) {
+        List<List<Future<View>>> byStore = stores.members().stream()
+                .map(member -> member.store().lookEach(names))
                 .toList();
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> merge(
+                        names.get(i),
+                        byStore.stream().map(looks -> looks.get(i)).toList()))
+                .toList();
+    }
+
+    /** @param looks one for each store, in the order of the members */
+    private Future<LockStatus> merge(String name, List<Future<View>> looks) {
         return Future.join(looks).transform(all -> {
             Map<String, View> views = new LinkedHashMap<>();
             Map<String, String> silent = new LinkedHashMap<>();

@@ -29,6 +29,16 @@ public interface LockStore {
     /** What is there. */
     Future<View> look(List<String> names);
 
+    /**
+     * Reads each name as {@code look(List.of(name))} does, in as few requests as the store allows. The caller bounds
+     * the number of names, and passes each only once.
+     *
+     * @return one result for each name, in the same order. One can fail while the others succeed.
+     */
+    default List<Future<View>> lookEach(List<String> names) {
+        return names.stream().map(name -> look(List.of(name))).toList();
+    }
+
     /** Compares, and changes if nothing else has changed. */
     Future<View> write(Write write);
 

@@ -7,12 +7,17 @@ import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.StoredLedger;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +31,8 @@ public final class MigratingStore implements LockStore {
     private static final Logger LOG = LoggerFactory.getLogger(MigratingStore.class);
     private static final int MAX_ATTEMPTS = 20;
     private static final int ID_KEY_DIGITS = 16;
+    /** Keeps the first read of many jobs from delaying the reads for triggers. */
+    private static final int MAX_PARALLEL_IMPORTS = 8;
 
     private final LockStore store;
     private final Format1Source source;
@@ -42,9 +49,32 @@ public final class MigratingStore implements LockStore {
 
     @Override
     public Future<View> look(List<String> names) {
-        String job = names.get(0);
-        boolean isJob = !LockKeys.isChosen(job) && !job.startsWith(IndexerSettings.lockName(""));
-        return isJob && !migrated.contains(job) ? lookAndMigrate(names, 1) : store.look(names);
+        return needsImport(names.get(0)) ? lookAndMigrate(names, 1) : store.look(names);
+    }
+
+    /** An import needs requests of its own, so only the other names are read together. */
+    @Override
+    public List<Future<View>> lookEach(List<String> names) {
+        Map<Boolean, List<String>> byNeed = names.stream().collect(Collectors.partitioningBy(this::needsImport));
+        Map<String, Future<View>> looks = new HashMap<>();
+        List<String> ready = byNeed.getOrDefault(false, List.of());
+        if (!ready.isEmpty()) {
+            Iterator<Future<View>> batch = store.lookEach(ready).iterator();
+            ready.forEach(name -> looks.put(name, batch.next()));
+        }
+        Queue<Future<?>> inFlight =
+                new ArrayDeque<>(Collections.nCopies(MAX_PARALLEL_IMPORTS, Future.succeededFuture()));
+        for (String job : byNeed.getOrDefault(true, List.of())) {
+            Future<View> look = inFlight.remove().transform(previous -> look(List.of(job)));
+            inFlight.add(look);
+            looks.put(job, look);
+        }
+        return names.stream().map(looks::get).toList();
+    }
+
+    private boolean needsImport(String name) {
+        boolean isJob = !LockKeys.isChosen(name) && !name.startsWith(IndexerSettings.lockName(""));
+        return isJob && !migrated.contains(name);
     }
 
     /** Reads the old state after the lock: if the lock was free, the old state includes the end of its last run. */

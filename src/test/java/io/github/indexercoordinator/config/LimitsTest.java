@@ -47,7 +47,7 @@ class LimitsTest {
 
     @Test
     void redisAndMysqlHaveTheSame() throws IOException {
-        String lua = Files.readString(Path.of("src", "main", "resources", "lua", "store.lua"));
+        String lua = Files.readString(Path.of("src", "main", "resources", "lua", "read-owner.lua"));
         assertTrue(Files.readString(Path.of("src/main/resources/lua/read-ledger.lua"))
                 .contains("#ledger > " + Limits.LEDGER_BYTES + " then"));
         assertTrue(lua.contains(":sub(1, " + Limits.OWNER_CHARACTERS + ")"));

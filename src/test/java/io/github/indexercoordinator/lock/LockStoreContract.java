@@ -2,6 +2,7 @@ package io.github.indexercoordinator.lock;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What every lock store does: each row of the table in {@link LockStore.Write}, and what makes it safe to rely on. */
@@ -50,6 +52,12 @@ public abstract class LockStoreContract {
         return answer(store().look(List.of(names)));
     }
 
+    protected List<View> lookEach(String... names) {
+        return store().lookEach(List.of(names)).stream()
+                .map(look -> answer(look))
+                .toList();
+    }
+
     private static List<String> owners(View view) {
         return view.locks().stream().map(Lock::owner).toList();
     }
@@ -73,6 +81,33 @@ public abstract class LockStoreContract {
         assertEquals(List.of("a", "a"), owners(seen));
         Duration left = seen.locks().get(0).left().orElseThrow();
         assertTrue(left.compareTo(TTL) <= 0 && left.compareTo(TTL.minusSeconds(30)) > 0, left::toString);
+    }
+
+    @Test
+    void batchShowsEachNameWithItsOwnLedgerAndLock() {
+        hold(NAMES, "", LEDGER, "a", TTL);
+        free(List.of("stock"), "", "{}", "b", "");
+
+        List<View> views = lookEach("stock", "unknown", "price", "group.catalog");
+
+        assertThat(views).extracting(View::ledger).containsExactly("{}", "", LEDGER, "");
+        assertThat(views)
+                .map(LockStoreContract::owners)
+                .containsExactly(List.of(""), List.of(""), List.of("a"), List.of("a"));
+        assertThat(views.get(0).locks()).containsExactly(Lock.FREE);
+        assertThat(views.get(2).locks().get(0).left().orElseThrow()).isBetween(TTL.minusSeconds(30), TTL);
+        assertThat(views).noneMatch(View::applied).allMatch(view -> view.clock() > 0);
+    }
+
+    @Test
+    void batchHoldsHundredsOfNames() {
+        hold(List.of("job199"), "", LEDGER, "a", TTL);
+
+        List<View> views =
+                lookEach(IntStream.range(0, 200).mapToObj(job -> "job" + job).toArray(String[]::new));
+
+        assertThat(views.subList(0, 199)).allMatch(view -> view.ledger().isEmpty());
+        assertThat(owners(views.get(199))).containsExactly("a");
     }
 
     @Test

@@ -123,6 +123,15 @@ public final class SilenceableStore implements LockStore {
         return unlessSilent(() -> store.look(names));
     }
 
+    /** Counts as one request, as in the real stores. */
+    @Override
+    public List<Future<View>> lookEach(List<String> names) {
+        asked.incrementAndGet();
+        return store.lookEach(names).stream()
+                .map(look -> silent ? Future.<View>failedFuture("no answer") : look.map(this::shown))
+                .toList();
+    }
+
     @Override
     public Future<View> write(Write write) {
         writes.add(write);

@@ -28,6 +28,11 @@ public final class DatabaseTaggingStore implements LockStore {
         return store.look(names).map(this::shown);
     }
 
+    @Override
+    public List<Future<View>> lookEach(List<String> names) {
+        return store.lookEach(names).stream().map(look -> look.map(this::shown)).toList();
+    }
+
     /** The caller has seen the text without its tag. If adding ours does not restore it, the refusal shows it. */
     @Override
     public Future<View> write(Write write) {

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>Between coordinators only the rows count. Each coordinator session therefore holds a marker lock named after its
  * connection id, and a GET_LOCK held by a marked session is ignored: its row is about to be seen, or it is stale.
  *
- * <p>{@link #externalHolders} may be called from any thread, everything else on the write link's context only.
+ * <p>{@link #externalHolders} and {@link #namesIfEnabled} may be called from any thread, everything else on the write
+ * link's context only.
  */
 final class GetLocks {
     /** Shown as the owner of an external GET_LOCK, about which nothing else is known. */
@@ -115,6 +116,11 @@ final class GetLocks {
                     reason);
         }
         return Future.succeededFuture();
+    }
+
+    /** The GET_LOCK names of these locks, or none if GET_LOCK is not used. */
+    List<String> namesIfEnabled(List<String> locks) {
+        return enabled ? locks.stream().map(names::lock).toList() : List.of();
     }
 
     /** Those of the locks that a session without a marker holds. */

@@ -12,17 +12,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** The rows of some locks, as one statement read them. */
 final class LockRows {
     private final List<String> locks;
     private final Map<String, Row> rows = new HashMap<>();
     private final long clock;
+    private final String inUse;
 
     /** @param result of look.sql for these locks */
     LockRows(List<String> locks, MysqlNames names, RowSet<Row> result) {
         this.locks = locks;
-        clock = result.iterator().next().getLong("clock");
+        Row first = result.iterator().next();
+        clock = first.getLong("clock");
+        inUse = text(first, "in_use");
         Map<String, String> lockOfRow = new HashMap<>();
         locks.forEach(lock -> lockOfRow.put(names.row(lock), lock));
         for (Row row : result) {
@@ -42,9 +46,13 @@ final class LockRows {
         return rows.keySet().containsAll(locks);
     }
 
-    /** The locks without a current owner. */
-    List<String> free() {
-        return locks.stream().filter(name -> lock(name).equals(Lock.FREE)).toList();
+    /** The locks that have no current owner although some session holds their GET_LOCK, if the statement asked. */
+    List<String> freeButInUse() {
+        return IntStream.range(0, inUse.length())
+                .filter(i -> inUse.charAt(i) == '1')
+                .mapToObj(locks::get)
+                .filter(name -> lock(name).equals(Lock.FREE))
+                .toList();
     }
 
     /** Whether a lock's row was not written between an earlier read and this one. */
@@ -54,15 +62,20 @@ final class LockRows {
 
     /** @param external the locks whose GET_LOCK an external program holds */
     View view(boolean applied, Set<String> external) {
+        return view(locks, applied, external);
+    }
+
+    /** The view of some of the locks, with the ledger of the first. */
+    View view(List<String> some, boolean applied, Set<String> external) {
         List<Lock> shown = new ArrayList<>();
-        for (String name : locks) {
+        for (String name : some) {
             Lock lock = lock(name);
             shown.add(
                     lock.equals(Lock.FREE) && external.contains(name)
                             ? new Lock(GetLocks.OWNER, Optional.empty())
                             : lock);
         }
-        Row first = rows.get(locks.get(0));
+        Row first = rows.get(some.get(0));
         return new View(applied, clock, first == null ? "" : text(first, "ledger"), shown);
     }
 

@@ -77,7 +77,28 @@ public final class MysqlLockStore implements LockStore {
 
     @Override
     public Future<View> look(List<String> wanted) {
-        return looks.use(session -> read(session, wanted).compose(rows -> withExternalLocks(session, wanted, rows)))
+        return observe(wanted).map(seen -> seen.view(wanted));
+    }
+
+    @Override
+    public List<Future<View>> lookEach(List<String> wanted) {
+        Future<Observation> all = observe(wanted);
+        return wanted.stream()
+                .map(name -> all.map(seen -> seen.view(List.of(name))))
+                .toList();
+    }
+
+    /** @param external the locks whose GET_LOCK an external program holds */
+    private record Observation(LockRows rows, Set<String> external) {
+        View view(List<String> locks) {
+            return rows.view(locks, false, external);
+        }
+    }
+
+    /** Takes one statement, unless a session holds the GET_LOCK of a free row. */
+    private Future<Observation> observe(List<String> wanted) {
+        return looks.use(session -> read(session, wanted, getLocks.namesIfEnabled(wanted))
+                        .compose(rows -> withExternalLocks(session, wanted, rows)))
                 .onFailure(looks::verify);
     }
 
@@ -85,15 +106,15 @@ public final class MysqlLockStore implements LockStore {
      * An older node marks no session, and can take both row and GET_LOCK between our two statements. It takes the row
      * first and frees it last, so a GET_LOCK is external only if its row has stayed free throughout.
      */
-    private Future<View> withExternalLocks(MysqlSession session, List<String> wanted, LockRows before) {
-        return getLocks.externalHolders(session, before.free()).compose(suspected -> {
+    private Future<Observation> withExternalLocks(MysqlSession session, List<String> wanted, LockRows before) {
+        return getLocks.externalHolders(session, before.freeButInUse()).compose(suspected -> {
             if (suspected.isEmpty()) {
-                return Future.succeededFuture(before.view(false, Set.of()));
+                return Future.succeededFuture(new Observation(before, Set.of()));
             }
             return read(session, wanted).map(after -> {
                 Set<String> external = new HashSet<>(suspected);
                 external.removeIf(name -> !after.unchangedSince(before, name));
-                return after.view(false, external);
+                return new Observation(after, external);
             });
         });
     }
@@ -173,7 +194,11 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<LockRows> read(MysqlSession session, List<String> wanted) {
-        return session.run(statements.look(rowNames(wanted))).map(result -> {
+        return read(session, wanted, List.of());
+    }
+
+    private Future<LockRows> read(MysqlSession session, List<String> wanted, List<String> getLockNames) {
+        return session.run(statements.look(rowNames(wanted), getLockNames)).map(result -> {
             LockRows rows = new LockRows(wanted, names, result);
             clockOffset = rows.clock() - monotonicMicros();
             return rows;

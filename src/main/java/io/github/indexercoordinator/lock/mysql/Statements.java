@@ -55,7 +55,15 @@ final class Statements {
     }
 
     Statement look(List<String> rows) {
-        return new Statement(forSo(look, rows), Tuple.wrap(rows.toArray()));
+        return look(rows, List.of());
+    }
+
+    /** Also returns the column {@code in_use}, with the digit 1 or 0 for each of these GET_LOCK names. */
+    Statement look(List<String> rows, List<String> getLocks) {
+        String inUse = "CONCAT(''" + ", IS_USED_LOCK(?) IS NOT NULL".repeat(getLocks.size()) + ")";
+        List<Object> values = new ArrayList<>(getLocks);
+        values.addAll(rows);
+        return new Statement(forSo(look, rows).replace("{in_use}", inUse), Tuple.wrap(values));
     }
 
     /** Replaces a ledger by its decoded text, if it is unchanged. */

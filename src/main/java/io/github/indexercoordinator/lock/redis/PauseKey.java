@@ -31,9 +31,14 @@ record PauseKey(long clock, String ledger, String value, long expiry, long previ
     private static final long MICROS_PER_MINUTE = 60_000_000;
     private static final String UNKNOWN = "unknown";
 
+    /** Whether a script's reply reports a change instead of the lock and ledger. */
+    static boolean changed(Response reply) {
+        return reply.get(0).toInteger() == CHANGED;
+    }
+
     /** The change that store.lua reported instead of carrying out a call. */
     static Optional<PauseKey> changeIn(@Nullable Response reply) {
-        if (reply == null || reply.get(0).toInteger() != CHANGED) {
+        if (reply == null || !changed(reply)) {
             return Optional.empty();
         }
         return Optional.of(new PauseKey(

@@ -16,8 +16,10 @@ import io.vertx.redis.client.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,8 @@ public final class RedisLockStore implements LockStore {
     public static final String NAME = "redis";
 
     private static final RedisScript STORE = RedisScript.ofResource("/lua/store.lua");
+
+    private static final RedisScript LOOK_EACH = RedisScript.ofResource("/lua/look-each.lua");
 
     private static final RedisScript PROBE = RedisScript.ofResource("/lua/probe.lua");
 
@@ -89,6 +93,22 @@ public final class RedisLockStore implements LockStore {
     @Override
     public Future<View> look(List<String> names) {
         return run(looks, keys(names), List.of(Integer.toString(names.size()))).map(answer -> view(answer, names));
+    }
+
+    /** In a cluster, the namespace puts the keys of all jobs into one slot, so one script can read them. */
+    @Override
+    public List<Future<View>> lookEach(List<String> names) {
+        List<String> scriptKeys =
+                names.stream().flatMap(name -> keys(List.of(name)).stream()).toList();
+        Future<Response> replies = looks.run(LOOK_EACH, scriptKeys, List.of()).map(Objects::requireNonNull);
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> replies.compose(all -> viewOrLook(all.get(i), List.of(names.get(i)))))
+                .toList();
+    }
+
+    /** Only a single read copies a changed {@link PauseKey} into the ledger. */
+    private Future<View> viewOrLook(Response reply, List<String> name) {
+        return PauseKey.changed(reply) ? look(name) : Future.succeededFuture(view(reply, name));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.lock.mysql;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -96,6 +97,22 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         assertEquals("0", probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
         free(NAMES, "{}", "{}", "a", "");
         assertEquals("1", probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
+    }
+
+    @Test
+    void batchShowsAnExternalGetLockOnlyWhileItIsHeld() throws Exception {
+        hold(List.of("stock"), "", "{}", "a", TTL);
+        assertThat(batchOwners()).containsExactly("", "", "a");
+        probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)");
+        assertThat(batchOwners()).containsExactly("", GetLocks.OWNER, "a");
+        probe().tell("SELECT RELEASE_LOCK(" + GET_LOCK + ")");
+        assertThat(batchOwners()).containsExactly("", "", "a");
+    }
+
+    private List<String> batchOwners() {
+        return lookEach("feed", "price", "stock").stream()
+                .map(view -> view.locks().get(0).owner())
+                .toList();
     }
 
     @Test

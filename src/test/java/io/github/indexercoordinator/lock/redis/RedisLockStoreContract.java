@@ -3,6 +3,7 @@ package io.github.indexercoordinator.lock.redis;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -99,6 +100,23 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertTrue(hold(NAMES, "", "{}", "a", TTL).applied());
         assertEquals("null", tell("set", keys.lock("price"), "script-17", "NX", "PX", "60000"));
         assertEquals("a", tell("get", keys.lock("price")));
+    }
+
+    @Test
+    void batchShowsPausesAndLocksThatScriptsHaveSet() throws Exception {
+        tell("set", keys.companion("price", "paused"), "deployment", "EX", "600");
+        tell("hset", keys.lock("stock"), "not", "a string");
+
+        List<View> views = lookEach("feed", "price", "stock");
+
+        assertThat(views.get(0).ledger()).isEmpty();
+        assertThat(views.get(1).ledger())
+                .contains("deployment")
+                .isEqualTo(look("price").ledger());
+        assertThat(views.get(2).locks()).containsExactly(new LockStore.Lock("(not a string)", Optional.empty()));
+
+        tell("del", keys.companion("price", "paused"));
+        assertThat(lookEach("feed", "price").get(1).ledger()).doesNotContain("deployment");
     }
 
     @Test
