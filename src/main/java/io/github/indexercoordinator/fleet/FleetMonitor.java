@@ -149,9 +149,8 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         }
     }
 
-    /** Receives an event of any node. It only causes a read, so a lost or forged event cannot falsify the result. */
+    /** Receives an event of any node. It only brings a round forward, so a lost or forged event cannot falsify the result. */
     public void observe(CoordinatorEvent event) {
-        event.indexer().ifPresent(poller::jobChanged);
         if (event instanceof CoordinatorEvent.Released end && !end.succeeded()) {
             wake();
         }

@@ -3,13 +3,12 @@ package io.github.indexercoordinator.fleet;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
-import io.github.indexercoordinator.lock.mysql.RowVersions;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -24,6 +23,9 @@ final class FleetPoller {
 
     /** Restores records that a store lost without an outage, for example to FLUSHDB. */
     private static final Duration REPUBLISH_INTERVAL = Duration.ofMinutes(30);
+
+    /** Shorter than the time between rounds, so that each round sees the runs of other nodes. */
+    private static final Duration MAX_AGE_WITHOUT_EVENTS = Duration.ofSeconds(1);
 
     private final LiveConfiguration live;
     private final FleetSources sources;
@@ -40,7 +42,6 @@ final class FleetPoller {
 
     private String database = "";
     private Optional<Membership> nodes = Optional.empty();
-    private Map<String, Long> rowVersions = Map.of();
     private Duration heartbeatAt;
     private Duration republishAt = Duration.ZERO;
     private String publishedHash = "";
@@ -56,17 +57,10 @@ final class FleetPoller {
         registry = new MemberRegistry(sources);
         settings = new SettingsExchange(sources.records());
         expectations = new Expectations(sources.records());
-        jobs = new JobReader(sources.locks(), clock, expectations, this::heartbeatIfDue);
+        jobs = new JobReader(sources.ledgers(), expectations, this::heartbeatIfDue);
         self = new SelfReport(live.current().node(), node, stores);
         initialHash = live.current().hash();
         heartbeatAt = clock.now();
-    }
-
-    /** Thread-safe. */
-    void jobChanged(String job) {
-        if (live.jobs().containsKey(job)) {
-            jobs.changed(job);
-        }
     }
 
     /** Thread-safe. */
@@ -83,8 +77,7 @@ final class FleetPoller {
         Configuration configuration = live.current();
         Duration age = clock.now().minus(heartbeatAt);
         if (storesChanged.getAndSet(false)) {
-            // Events may have been missed, and a restarted store may be empty.
-            live.jobs().keySet().forEach(jobs::changed);
+            // A restarted store may be empty.
             publishedHash = "";
         } else if (age.compareTo(Membership.HEARTBEAT) < 0 && isSettled() && !self.hasNews(configuration, database)) {
             return age.compareTo(maxAge) < 0
@@ -175,10 +168,11 @@ final class FleetPoller {
         if (allStoresDown()) {
             return Future.succeededFuture(jobs.markUnread(all));
         }
+        Duration jobsMaxAge = receivesEvents() ? maxAge : Collections.min(List.of(maxAge, MAX_AGE_WITHOUT_EVENTS));
         boolean update = expectationsDue;
         Future<?> loaded = update ? expectations.load() : Future.succeededFuture();
-        return Future.join(loaded, readHistoryOnce(), findChangedRows(configuration))
-                .transform(prepared -> jobs.read(all, stores.now(), maxAge))
+        return Future.join(loaded, readHistoryOnce())
+                .transform(prepared -> jobs.read(all, stores.now(), jobsMaxAge))
                 .compose(statuses -> {
                     if (!update || loaded.failed()) {
                         return Future.succeededFuture(statuses);
@@ -187,7 +181,7 @@ final class FleetPoller {
                     expectationsDue =
                             !configuration.hash().equals(live.current().hash());
                     expectations.update(statuses, !initialHash.equals(configuration.hash()), stores.now());
-                    return jobs.read(all, stores.now(), maxAge);
+                    return jobs.read(all, stores.now(), jobsMaxAge);
                 });
     }
 
@@ -200,21 +194,8 @@ final class FleetPoller {
     }
 
     /** Without Redis, no event announces the runs of other nodes. */
-    private Future<?> findChangedRows(Configuration configuration) {
-        if (sources.mysql().isEmpty() || stores.stores().stream().anyMatch(store -> store.isRedis() && store.isUp())) {
-            return Future.succeededFuture();
-        }
-        String table = configuration.mysql().orElseThrow().table();
-        return new RowVersions(sources.mysql().get().link(), table, configuration.lockKeys())
-                .read()
-                .onSuccess(versions -> {
-                    versions.forEach((job, version) -> {
-                        if (!version.equals(rowVersions.get(job))) {
-                            jobChanged(job);
-                        }
-                    });
-                    rowVersions = versions;
-                });
+    private boolean receivesEvents() {
+        return stores.stores().stream().anyMatch(store -> store.isRedis() && store.isUp());
     }
 
     private FleetSnapshot snapshot(Configuration configuration, List<JobStatus> statuses) {

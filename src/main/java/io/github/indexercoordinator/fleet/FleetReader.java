@@ -53,7 +53,7 @@ public final class FleetReader {
             return Future.succeededFuture(List.of());
         }
         Expectations expectations = new Expectations(sources.records());
-        JobReader reader = new JobReader(sources.locks(), clock, expectations, Future::succeededFuture);
+        JobReader reader = new JobReader(sources.ledgers(), expectations, Future::succeededFuture);
         return Future.join(
                         expectations.load(),
                         HistoryDigest.read(sources, stores.now()).onSuccess(reader::use))

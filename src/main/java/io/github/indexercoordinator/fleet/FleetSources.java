@@ -6,6 +6,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import io.github.indexercoordinator.records.SharedRecords;
+import io.github.indexercoordinator.store.LedgerCache;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Optional;
  */
 public record FleetSources(
         LockOperations locks,
+        LedgerCache ledgers,
         StoreHealth health,
         SharedRecords records,
         Map<String, RedisLink> redis,

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerRouter;
@@ -25,15 +26,21 @@ public final class FollowUpVerticle extends VerticleBase {
     private static final Duration POLL_INTERVAL_WITHOUT_EVENTS = Duration.ofSeconds(1);
 
     private final LiveConfiguration live;
-    private final LockOperations ledgers;
+    private final LedgerCache ledgers;
+    private final LockOperations locks;
     private final TriggerRouter router;
     private final InstantSource wallClock;
     private volatile @Nullable FollowUpLoop loop;
 
     public FollowUpVerticle(
-            LiveConfiguration live, LockOperations ledgers, TriggerRouter router, InstantSource wallClock) {
+            LiveConfiguration live,
+            LedgerCache ledgers,
+            LockOperations locks,
+            TriggerRouter router,
+            InstantSource wallClock) {
         this.live = live;
         this.ledgers = ledgers;
+        this.locks = locks;
         this.router = router;
         this.wallClock = wallClock;
     }
@@ -44,6 +51,7 @@ public final class FollowUpVerticle extends VerticleBase {
         FollowUpLoop started = new FollowUpLoop(
                 live.current().node(),
                 ledgers,
+                locks,
                 this::send,
                 new VertxTimers(vertx),
                 wallClock,

@@ -2,18 +2,15 @@ package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.contention.Contention;
-import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
-import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
-import io.github.indexercoordinator.event.EventReader;
-import io.github.indexercoordinator.event.PublishedEvent;
-import io.github.indexercoordinator.event.RecentEvents;
-import io.github.indexercoordinator.event.RecentEvents.Told;
 import io.github.indexercoordinator.event.RunLengths;
 import io.github.indexercoordinator.fleet.LockJson;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.LedgerCache.Entry;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -25,10 +22,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,22 +38,22 @@ import java.util.stream.Collectors;
  */
 public final class OverviewRoutes implements HttpRoutes {
     private static final int HOURS = 24;
+    private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
     private final String node;
     private final Supplier<Map<String, IndexerSettings>> jobs;
     private final Function<Instant, Future<Contention>> past;
     private final SharedAnswers<Contention> pasts;
-    private final LockLooks looks;
-    private final LockLooks groups;
+    private final LedgerCache ledgers;
     private final LockOperations operations;
     private final SharedAnswers<List<LockStatus>> programs;
-    private final RecentEvents events;
     private final LockStores stores;
     private final StoreHealth health;
     private final Supplier<JsonObject> fleet;
     private final InstantSource clock;
 
-    private Runnable unfollow = () -> {};
+    private Future<Map<String, Entry>> reading = Future.succeededFuture(Map.of());
+    private Instant refreshedAt = Instant.MIN;
 
     /** @param fleet which nodes there are, and what is wrong with them */
     public OverviewRoutes(
@@ -62,8 +61,8 @@ public final class OverviewRoutes implements HttpRoutes {
             String node,
             Supplier<Map<String, IndexerSettings>> jobs,
             Function<Instant, Future<Contention>> past,
-            RecentEvents events,
             LockStores stores,
+            LedgerCache ledgers,
             StoreHealth health,
             Supplier<JsonObject> fleet,
             InstantSource clock) {
@@ -71,57 +70,19 @@ public final class OverviewRoutes implements HttpRoutes {
         this.jobs = jobs;
         this.past = past;
         pasts = new SharedAnswers<>(vertx);
-        this.events = events;
         this.stores = stores;
         this.health = health;
         this.fleet = fleet;
         operations = new LockOperations(stores);
         programs = new SharedAnswers<>(vertx);
         this.clock = clock;
-        looks = new LockLooks(
-                indexer -> operations.status(indexer).map(LockJson::write).otherwise(LockJson::silent),
-                () -> jobs.get().keySet(),
-                clock);
-        groups = new LockLooks(
-                group -> operations
-                        .status(IndexerSettings.lockName(group))
-                        .map(status -> LockJson.held(status.holder()))
-                        .otherwise(LockJson::silent),
-                () -> jobs.get().values().stream()
-                        .flatMap(job -> job.groups().stream())
-                        .collect(Collectors.toSet()),
-                clock);
+        this.ledgers = ledgers;
     }
 
     @Override
     public void mount(Router router) {
-        unfollow = events.follow(this::heard);
         router.get("/api/overview").handler(this::overview);
         router.get("/api/locks").handler(this::locks);
-    }
-
-    @Override
-    public void end() {
-        unfollow.run();
-    }
-
-    private void heard(Told event) {
-        if (event.heartbeat()) {
-            return;
-        }
-        IndexerSettings job = jobs.get().get(event.indexer());
-        if (job != null) {
-            looks.heard(job.id());
-            job.groups().forEach(groups::heard);
-        }
-        if (event.indexer().isEmpty()
-                && EventReader.read(new JsonObject(event.text()))
-                        .map(PublishedEvent::event)
-                        .filter(read -> read instanceof StoreDown || read instanceof StoreUp)
-                        .isPresent()) {
-            looks.heardOfStores();
-            groups.heardOfStores();
-        }
     }
 
     private void overview(RoutingContext request) {
@@ -171,16 +132,54 @@ public final class OverviewRoutes implements HttpRoutes {
     }
 
     private void locks(RoutingContext request) {
-        looks.all()
-                .onSuccess(all -> all.values().forEach(lock -> TokenRule.hideOutput(request, lock)))
-                .compose(all -> groups.all().map(held -> locks(all, held)))
+        readLocks()
+                .map(entries -> locks(entries, request))
                 .compose(answer -> programs.to("", operations::chosen)
                         .map(held -> answer.put("programs", LockJson.programs(held))))
                 .onSuccess(request::json)
                 .onFailure(request::fail);
     }
 
-    private JsonObject locks(Map<String, JsonObject> known, Map<String, JsonObject> held) {
+    /**
+     * Pauses and external locks publish no event, so a request does not rely on older reads for health checks or
+     * follow-ups. Requests within {@link #MAX_AGE} share one read, except for the locks that events have invalidated.
+     */
+    private Future<Map<String, Entry>> readLocks() {
+        if (reading.isComplete()) {
+            Set<String> names = jobs.get().values().stream()
+                    .flatMap(job -> job.lockNames().stream())
+                    .collect(Collectors.toSet());
+            Instant now = clock.instant();
+            if (now.isBefore(refreshedAt.plus(MAX_AGE))) {
+                reading = ledgers.read(names, status -> MAX_AGE);
+            } else {
+                refreshedAt = now;
+                reading = ledgers.refresh(names);
+            }
+        }
+        return reading;
+    }
+
+    private JsonObject lockJson(Entry entry, Function<LockStatus, JsonObject> writer) {
+        AsyncResult<LockStatus> status = entry.status();
+        JsonObject lock = status.succeeded() ? writer.apply(status.result()) : LockJson.silent(status.cause());
+        return lock.put("ageMs", ledgers.age(entry).toMillis());
+    }
+
+    private JsonObject locks(Map<String, Entry> entries, RoutingContext request) {
+        Map<String, JsonObject> known = new HashMap<>();
+        Map<String, JsonObject> held = new HashMap<>();
+        String groupPrefix = IndexerSettings.lockName("");
+        entries.forEach((name, entry) -> {
+            if (name.startsWith(groupPrefix)) {
+                held.put(
+                        name.substring(groupPrefix.length()),
+                        lockJson(entry, status -> LockJson.held(status.holder())));
+            } else {
+                known.put(name, lockJson(entry, LockJson::write));
+            }
+        });
+        known.values().forEach(lock -> TokenRule.hideOutput(request, lock));
         JsonArray seen = new JsonArray();
         stores.members().forEach(store -> seen.add(json(store)));
         return head(clock.instant())

@@ -20,6 +20,7 @@ import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.metrics.RunTraces;
 import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.IndexerVerticle;
+import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.RedisConnections;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -28,6 +29,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Routes a node's events in both directions. {@link #publish} takes this node's events to the log, the event bus, the
@@ -46,6 +48,7 @@ final class EventRouter implements EventPublisher {
 
     /** The parts of a node that react to events. */
     record Subscribers(
+            LedgerInvalidator ledgers,
             FollowUpVerticle followUps,
             NodeMetrics metrics,
             RunTraces traces,
@@ -72,6 +75,7 @@ final class EventRouter implements EventPublisher {
 
     private List<EventPublisher> destinations(EventJson json, RedisConnections redis) {
         List<EventPublisher> all = new ArrayList<>();
+        all.add((event, announced) -> subscribers.ledgers().onEvent(event));
         all.add(new LogPublisher(json));
         all.add((event, announced) -> vertx.eventBus().publish("indexer.events", json.write(event)));
         all.add(history.recent());
@@ -103,8 +107,10 @@ final class EventRouter implements EventPublisher {
     /** Takes a message from the event channels. Any Redis client can send one, so it may be malformed or forged. */
     void received(JsonObject message) {
         outputRelays.forEach(relay -> relay.heard(message, history.outputs()::after));
+        Optional<CoordinatorEvent> parsed = EventReader.read(message).map(PublishedEvent::event);
+        parsed.ifPresent(subscribers.ledgers()::onEvent);
         history.recent().heard(message);
-        EventReader.read(message).map(PublishedEvent::event).ifPresent(event -> {
+        parsed.ifPresent(event -> {
             subscribers.monitor().observe(event);
             subscribers.followUps().onEvent(event);
             if (event instanceof CoordinatorEvent.Queued queued) {

@@ -66,6 +66,7 @@ public final class FleetSide {
         }
         return new FleetSources(
                 servers.operations(),
+                servers.stores().ledgers(),
                 servers.health(),
                 servers.records(),
                 redis,

@@ -17,6 +17,7 @@ import io.github.indexercoordinator.notify.NotifyVerticle;
 import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.JobPeers;
 import io.github.indexercoordinator.run.RunResources;
+import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.Deployable;
@@ -79,7 +80,7 @@ final class Node implements StoreHealth.Listener {
 
         Supplier<TriggerRouter> routers =
                 () -> new TriggerRouter(vertx.eventBus(), DECISION_TIMEOUT, metrics.and(traces));
-        followUps = new FollowUpVerticle(live, stores.operations(), routers.get(), host.wallClock());
+        followUps = new FollowUpVerticle(live, stores.ledgers(), stores.operations(), routers.get(), host.wallClock());
         pings = new PingVerticle(live);
         events = new EventRouter(
                 vertx,
@@ -87,11 +88,18 @@ final class Node implements StoreHealth.Listener {
                 json,
                 stores.redis(),
                 history,
-                new EventRouter.Subscribers(followUps, metrics, traces, pings, fleet.monitor()));
+                new EventRouter.Subscribers(
+                        new LedgerInvalidator(stores.ledgers(), live::jobs),
+                        followUps,
+                        metrics,
+                        traces,
+                        pings,
+                        fleet.monitor()));
         triggers = new TriggerSources(live, routers, events, json, host.wallClock());
         readiness = new NodeReadiness(stores, triggers.subscriptions());
 
         live.onChange(next -> {
+            stores.ledgers().invalidateAll(); // Also drops the entries of removed jobs.
             metrics.setJobs(heartbeatIntervals());
             readPastSuccesses();
         });
@@ -143,7 +151,7 @@ final class Node implements StoreHealth.Listener {
 
     /** Reads each job's last success into the metrics, in the background. */
     void readPastSuccesses() {
-        new PastSuccesses(metrics.successes(), history.events(), stores.operations()).read();
+        new PastSuccesses(metrics.successes(), history.events(), stores.ledgers()).read();
     }
 
     @Override

@@ -45,6 +45,7 @@ public final class StoreConnections {
     private final RedisConnections redis;
     private final Optional<MysqlLockStore> mysql;
     private final LockStores locks;
+    private final LedgerCache ledgers;
     private final SharedRecords records;
 
     /** A role is part of the client name under which the servers list a connection. */
@@ -62,6 +63,7 @@ public final class StoreConnections {
         redis = new RedisConnections(vertx, configuration, role, redisReadRole, health);
         mysql = configuration.mysql().map(settings -> connectMysql(settings, role));
         locks = lockStores(clock);
+        ledgers = new LedgerCache(new LockOperations(locks), clock);
         records = new SharedRecords(recordStores(clock), locks.quorum());
     }
 
@@ -147,6 +149,11 @@ public final class StoreConnections {
     /** Reads, pauses and revokes locks. */
     public LockOperations operations() {
         return new LockOperations(locks);
+    }
+
+    /** Recent readings of the jobs' locks and ledgers, for everything that polls many of them. */
+    public LedgerCache ledgers() {
+        return ledgers;
     }
 
     /** Fleet-wide state that belongs to no job, kept on the same servers as the locks. */

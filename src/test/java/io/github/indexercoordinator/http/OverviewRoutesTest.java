@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,14 +80,56 @@ class OverviewRoutesTest {
         get("/api/locks");
         assertEquals(once, node.locks.asked.get());
 
-        node.recent.publish(SampleEvents.won(), true);
-        get("/api/locks");
-        int twice = node.locks.asked.get();
-        assertTrue(twice > once);
+        node.locks.held("price", "a-script", Duration.ofMinutes(1));
+        node.locks.held("group.catalog", "a-script", Duration.ofMinutes(1));
+        node.locks.held("stock", "a-script", Duration.ofMinutes(1));
+        node.invalidator.onEvent(SampleEvents.won());
+        JsonObject afterEvent = get("/api/locks");
+        assertThat(node.locks.asked).hasValue(once + 1);
+        assertThat(named(afterEvent.getJsonArray("locks"), "price").getBoolean("held"))
+                .isTrue();
+        assertThat(afterEvent.getJsonArray("groups").getJsonObject(0).getBoolean("held"))
+                .isTrue();
+        assertThat(named(afterEvent.getJsonArray("locks"), "stock").getBoolean("held"))
+                .isFalse();
 
-        node.recent.publish(new StoreDown(TestNode.NOW, "redis", "connection refused"), true);
+        node.invalidator.onEvent(new StoreDown(TestNode.NOW, "redis", "connection refused"));
+        assertThat(lock("stock").getBoolean("held")).isTrue();
+        assertThat(node.locks.asked).hasValue(once + 2);
+    }
+
+    @Test
+    void pauseIsShownAlthoughAnotherReaderHasJustCachedTheJob() throws IOException {
+        assertThat(node.ledgers.refresh(List.of("price")).succeeded()).isTrue();
+        node.locks.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE / 2));
+
+        assertThat(lock("price").getJsonObject("paused")).isNotNull();
+    }
+
+    @Test
+    void sharedReadShowsItsAgeAndIsRepeatedAfterASecond() throws IOException {
         get("/api/locks");
-        assertEquals(twice + 3, node.locks.asked.get());
+        node.locks.held("price", "a-script", Duration.ofMinutes(1));
+
+        node.uptime = Duration.ofMillis(900);
+        assertThat(lock("price").getMap()).containsEntry("held", false).containsEntry("ageMs", 900);
+        node.uptime = Duration.ofSeconds(1);
+        assertThat(lock("price").getMap()).containsEntry("held", true).containsEntry("ageMs", 0);
+    }
+
+    @Test
+    void lockIsUnknownWhileNoStoreResponds() throws IOException {
+        get("/api/locks");
+        node.locks.silent = true;
+        node.uptime = Duration.ofSeconds(1);
+
+        assertThat(lock("price").getMap())
+                .containsEntry("held", null)
+                .containsEntry("error", "no lock store responds: no answer");
+    }
+
+    private JsonObject lock(String job) throws IOException {
+        return named(get("/api/locks").getJsonArray("locks"), job);
     }
 
     private static JsonObject named(JsonArray all, String indexer) {

@@ -23,6 +23,8 @@ import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.run.NodePhase;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.RunOutputs;
+import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.trigger.KnownIndexers;
 import io.github.indexercoordinator.trigger.TriggerParser;
@@ -51,6 +53,10 @@ final class TestNode implements Readiness {
 
     final List<CoordinatorEvent> events = new CopyOnWriteArrayList<>();
     final SilenceableStore locks = new SilenceableStore("redis", () -> NOW.toEpochMilli() * 1000);
+    final LockStores stores = new LockStores(List.of(new LockStores.Member(locks, true, Duration.ofSeconds(1))));
+    volatile Duration uptime = Duration.ZERO;
+    final LedgerCache ledgers = new LedgerCache(new LockOperations(stores), () -> uptime);
+    final LedgerInvalidator invalidator = new LedgerInvalidator(ledgers, TestNode::jobs);
     final StoreHealth health = new StoreHealth(() -> NOW, StoreHealth.Listener.NONE);
     volatile List<String> missing = List.of();
     volatile boolean stopping;
@@ -93,7 +99,6 @@ final class TestNode implements Readiness {
 
     private List<HttpRoutes> routes() {
         KnownIndexers indexers = new KnownIndexers(List.of("stock", "price"));
-        LockStores stores = new LockStores(List.of(new LockStores.Member(locks, true, Duration.ofSeconds(1))));
         LockOperations operations = new LockOperations(stores);
         TriggerRouter router = new TriggerRouter(vertx.eventBus(), Duration.ofMillis(300));
         TriggerRejections rejections =
@@ -107,7 +112,7 @@ final class TestNode implements Readiness {
                         (event, announced) -> events.add(event)),
                 new PauseRoutes(indexers, operations),
                 new DashboardRoutes(vertx, Version.uplot()),
-                overview(stores),
+                overview(),
                 new IndexerRoutes(
                         "web1",
                         indexers,
@@ -125,17 +130,21 @@ final class TestNode implements Readiness {
         return ContentionReading.remembered(List.of("stock", "price"), recent, since, NOW, "no Redis");
     }
 
-    private OverviewRoutes overview(LockStores stores) {
+    private OverviewRoutes overview() {
         return new OverviewRoutes(
                 vertx,
                 "web1",
-                () -> Map.of("stock", settings("stock"), "price", settings("price")),
+                TestNode::jobs,
                 this::remembered,
-                recent,
                 stores,
+                ledgers,
                 health,
                 () -> JsonObject.of("nodes", new JsonArray(), "warnings", new JsonArray()),
-                () -> NOW);
+                () -> NOW.plus(uptime));
+    }
+
+    private static Map<String, IndexerSettings> jobs() {
+        return Map.of("stock", settings("stock"), "price", settings("price"));
     }
 
     private static Configuration configuration() {

@@ -30,6 +30,7 @@ import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunResources;
 import io.github.indexercoordinator.run.RunSlots;
 import io.github.indexercoordinator.run.WorkHost;
+import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -146,9 +147,11 @@ final class Node {
         links.stream().map(Link::server).filter(server -> server.announces).forEach(this::unsubscribed);
         made.values().forEach(JobWorker::start);
         if (fleet.followsUp()) {
+            LockOperations locks = new LockOperations(stores());
             new FollowUpLoop(
                             "n" + id,
-                            new LockOperations(stores()),
+                            new LedgerCache(locks, clock()),
+                            locks,
                             trigger -> indexer(trigger.indexer()).trigger(trigger, decision -> {}),
                             timers(),
                             wallClock(),

@@ -20,6 +20,7 @@ import io.github.indexercoordinator.run.JobWorker;
 import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.run.RunPlans;
 import io.github.indexercoordinator.run.RunResources;
+import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.micrometer.core.instrument.Timer;
@@ -161,6 +162,7 @@ public final class VirtualFleet {
             jobs.values().forEach(JobWorker::start);
             new FollowUpLoop(
                             configuration.node(),
+                            new LedgerCache(operations(), time),
                             operations(),
                             trigger -> job(trigger.indexer()).trigger(trigger, decision -> {}),
                             this,

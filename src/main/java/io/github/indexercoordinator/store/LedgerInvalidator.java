@@ -1,0 +1,25 @@
+package io.github.indexercoordinator.store;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
+import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Removes the entries of a {@link LedgerCache} that an event may have made stale. An event only causes a read, so a
+ * forged one cannot falsify the cache. Thread-safe.
+ *
+ * @param jobs supplies the configured jobs by name
+ */
+public record LedgerInvalidator(LedgerCache cache, Supplier<Map<String, IndexerSettings>> jobs) {
+    /** Takes an event of any node. Call it before anything that reads the cache in response to the event. */
+    public void onEvent(CoordinatorEvent event) {
+        if (event instanceof StoreDown || event instanceof StoreUp) {
+            // Events may have been missed, and a restarted store may be empty.
+            cache.invalidateAll();
+        }
+        event.indexer().map(jobs.get()::get).ifPresent(job -> job.lockNames().forEach(cache::invalidate));
+    }
+}
