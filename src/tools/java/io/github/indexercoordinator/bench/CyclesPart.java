@@ -40,6 +40,7 @@ final class CyclesPart implements Bench.Part {
                     Duel.fight(loops, told, redisson, MANY, 8_000),
                     0);
         }
+        stores.close().await(10, TimeUnit.SECONDS);
         vertx.close().await(10, TimeUnit.SECONDS);
     }
 
