@@ -12,6 +12,7 @@ public final class Bench {
             "handover",
             "fallback",
             "many",
+            "idle",
             "metrics",
             "status",
             "flood",
@@ -55,6 +56,7 @@ public final class Bench {
             case "trigger" -> new TriggerPart();
             case "handover" -> new HandoverPart();
             case "fallback" -> new FallbackPart();
+            case "idle" -> new IdlePart();
             case "metrics" -> new MetricsPart();
             case "status" -> new StatusPart();
             case "flood" -> new FloodPart();

@@ -8,15 +8,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The size, start time and idle cost of the tarball that {@code scripts/package} built. */
+/** The size, start time and idle memory of the tarball that {@code scripts/package} built. */
 final class PackagePart implements Bench.Part {
     private static final Path DIST = Path.of("target", "dist");
     private static final int STARTS = 5;
@@ -45,7 +43,7 @@ final class PackagePart implements Bench.Part {
                 eventually("the packaged node is ready", () -> isReady(port));
                 millis[i] = (System.nanoTime() - start) / 1_000_000;
                 if (i == STARTS - 1) {
-                    measureIdle(node, report);
+                    measureMemory(node, report);
                 }
             } finally {
                 node.destroy();
@@ -56,22 +54,11 @@ final class PackagePart implements Bench.Part {
         report.row("Packaged node with 15 jobs, start until ready", millis[STARTS / 2] + " ms, median of " + STARTS);
     }
 
-    private static void measureIdle(Process node, Report report) throws Exception {
-        idle(node, 30);
-        Duration before = node.info().totalCpuDuration().orElseThrow();
-        idle(node, 60);
-        Duration used = node.info().totalCpuDuration().orElseThrow().minus(before);
+    private static void measureMemory(Process node, Report report) throws Exception {
+        IdlePart.idle(node, 90);
         String status = Files.readString(Path.of("/proc/" + node.pid() + "/status"));
         long kilobytes = Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1"));
-        report.row(
-                "Packaged node with 15 jobs, idle",
-                "%d MB resident, %d ms of CPU a minute".formatted(kilobytes >> 10, used.toMillis()));
-    }
-
-    private static void idle(Process node, int seconds) throws InterruptedException {
-        if (node.waitFor(seconds, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the node exited with " + node.exitValue());
-        }
+        report.row("Packaged node with 15 jobs, idle", "%d MB resident".formatted(kilobytes >> 10));
     }
 
     private static String settings(Site site, int port) {

@@ -51,6 +51,7 @@ public final class NodeProcess {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
                 "-Xmx128m",
                 // What a killed node leaves there goes with the folder.
                 "-Djava.io.tmpdir=" + folder,

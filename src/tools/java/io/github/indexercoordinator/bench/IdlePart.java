@@ -1,0 +1,146 @@
+package io.github.indexercoordinator.bench;
+
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.RespConnection;
+import io.github.indexercoordinator.testing.Site;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Measures the requests that one idle node sends to its lock stores in a minute, and the CPU time that it uses. */
+final class IdlePart implements Bench.Part {
+    private static final int WARM_UP_SECONDS = 30;
+    /** The default TTL, so that each job polls once. */
+    private static final int MEASURED_SECONDS = 60;
+
+    private static final int GOAL_REQUESTS = 600;
+    private static final int GOAL_CPU_MS = 300;
+
+    private enum Stores {
+        REDIS("Redis"),
+        MYSQL("MySQL"),
+        BOTH("Redis and MySQL");
+
+        final String label;
+
+        Stores(String label) {
+            this.label = label;
+        }
+    }
+
+    private record Load(long redisRequests, long mysqlRequests, Duration cpu) {
+        @Override
+        public String toString() {
+            return "%d requests to Redis, %d to MySQL, %d ms of CPU"
+                    .formatted(redisRequests, mysqlRequests, cpu.toMillis());
+        }
+    }
+
+    @Override
+    public void measure(Site site, Report report) throws Exception {
+        Load small = idleMinute(site, Stores.REDIS, 15, "[]");
+        report.row(
+                "An idle minute with 15 jobs and Redis",
+                small.toString(),
+                "≤ %d ms".formatted(GOAL_CPU_MS),
+                small.cpu().toMillis() <= GOAL_CPU_MS);
+        for (Stores stores : Stores.values()) {
+            Load load = idleMinute(site, stores, 150, "[1m]");
+            report.row(
+                    "… 150 jobs with `retries`, " + stores.label,
+                    load.toString(),
+                    "≤ %d to each".formatted(GOAL_REQUESTS),
+                    Math.max(load.redisRequests(), load.mysqlRequests()) <= GOAL_REQUESTS);
+        }
+        for (Stores stores : Stores.values()) {
+            report.row(
+                    "… 1,500 jobs with `retries`, " + stores.label,
+                    idleMinute(site, stores, 1500, "[1m]").toString());
+        }
+    }
+
+    private static Load idleMinute(Site site, Stores stores, int jobs, String retries) throws Exception {
+        String uri = MariadbProcess.shared().uri("idle");
+        Vertx vertx = Vertx.vertx();
+        try (MysqlProbe mysql = new MysqlProbe(vertx, uri);
+                RespConnection redis = new RespConnection(site.redis().port())) {
+            site.startNodes(settings(site, stores, uri, jobs, retries), "idle");
+            seedLedgers(redis, mysql, stores, jobs);
+            Process node = site.node("idle").process();
+            idle(node, WARM_UP_SECONDS);
+
+            // The server buffers the monitor's output until it is read below.
+            redis.ask("MONITOR");
+            long mysqlBefore = mysqlRequests(mysql);
+            Duration cpuBefore = node.info().totalCpuDuration().orElseThrow();
+            idle(node, MEASURED_SECONDS);
+            Duration cpu = node.info().totalCpuDuration().orElseThrow().minus(cpuBefore);
+            long mysqlRequests = mysqlRequests(mysql) - mysqlBefore - 1; // Without the query that counts them.
+            return new Load(monitoredRequests(site, redis), mysqlRequests, cpu);
+        } finally {
+            site.stopNodes();
+            vertx.close().await(10, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Waits, and fails if the node exits meanwhile. */
+    static void idle(Process node, int seconds) throws InterruptedException {
+        if (node.waitFor(seconds, TimeUnit.SECONDS)) {
+            throw new IllegalStateException("the node exited with " + node.exitValue());
+        }
+    }
+
+    private static String settings(Site site, Stores stores, String mysqlUri, int jobs, String retries) {
+        return """
+                redis: { %s }
+                %s
+                defaults: { command: ["true"], directory: /, retries: %s }
+                indexers: { %s }
+                """.formatted(
+                stores == Stores.MYSQL
+                        ? "topology: none"
+                        : "uris: [\"%s\"]".formatted(site.redis().uri()),
+                stores == Stores.REDIS ? "" : "mysql: { uri: \"%s\" }".formatted(mysqlUri),
+                retries,
+                IntStream.range(0, jobs).mapToObj(job -> "idle" + job + ": {}").collect(Collectors.joining(", ")));
+    }
+
+    /** Gives every job a successful last run, so that the node has ledgers to parse. */
+    private static void seedLedgers(RespConnection redis, MysqlProbe mysql, Stores stores, int jobs) throws Exception {
+        JsonObject last = JsonObject.of("node", "idle", "startedAt", 1000, "endedAt", 2000, "outcome", "succeeded");
+        String ledger = JsonObject.of("fence", 1, "wanted", 1, "settled", 1, "last", last)
+                .encode();
+        for (int job = 0; job < jobs; job++) {
+            String lock = "indexer_lock:idle" + job;
+            BenchNodes.ask(redis, "HSET", "{" + lock + "}:ledger", "ledger", ledger);
+            if (stores != Stores.REDIS) {
+                mysql.tell("REPLACE INTO indexer_lock (name, ledger) VALUES ('%s', '%s')".formatted(lock, ledger));
+            }
+        }
+    }
+
+    /** {@code Questions} omits the preparation of a statement, which is a round trip too. */
+    private static long mysqlRequests(MysqlProbe mysql) throws Exception {
+        return Long.parseLong(
+                mysql.tell("SELECT CAST(SUM(variable_value) AS SIGNED) FROM information_schema.global_status"
+                        + " WHERE variable_name IN ('QUESTIONS', 'COM_STMT_PREPARE')"));
+    }
+
+    /** Counts the commands that clients have sent, without those that scripts have run. */
+    private static long monitoredRequests(Site site, RespConnection monitor) throws IOException {
+        String end = "end-of-measurement";
+        site.redis().ask("ECHO", end);
+        long requests = 0;
+        for (String line = String.valueOf(monitor.read()); !line.contains(end); line = String.valueOf(monitor.read())) {
+            if (!line.contains(" lua] ")) {
+                requests++;
+            }
+        }
+        return requests;
+    }
+}
