@@ -36,6 +36,8 @@ final class CommandLoop implements AutoCloseable {
                         .setEventLoopPoolSize(1 + connectionLoops)
                         .setWorkerPoolSize(1)
                         .setInternalBlockingPoolSize(2)
+                        // Loading classes takes seconds on a busy host, and cron would mail the warning about it.
+                        .setMaxEventLoopExecuteTime(Long.MAX_VALUE)
                         .setAddressResolverOptions(new AddressResolverOptions())
                         .setFileSystemOptions(new FileSystemOptions()
                                 .setClassPathResolvingEnabled(false)
