@@ -39,23 +39,28 @@ final class FallbackPart implements Bench.Part {
         MariadbProcess mariadb = MariadbProcess.shared();
         Vertx vertx = Vertx.vertx();
         try (FaultProxy line = new FaultProxy("127.0.0.1", mariadb.port())) {
-            RunCycle cycle = answering(vertx, mariadb.port());
+            LockStores direct = stores(vertx, mariadb.port());
+            RunCycle cycle = answering(vertx, direct);
             MySQLConnection connection = connection(vertx, mariadb.port());
             times(report, "on this host", cycle, update(connection));
             // A line that counts takes its time, which a bare round trip does not have.
-            RunCycle counted = answering(vertx, line.port());
+            LockStores proxied = stores(vertx, line.port());
+            RunCycle counted = answering(vertx, proxied);
             trips(report, counted, line);
-            Cycle bare = update(connection(vertx, line.port()));
+            MySQLConnection distant = connection(vertx, line.port());
+            Cycle bare = update(distant);
             for (int micros : new int[] {250, 500, 1_000}) {
                 line.distant(Duration.of(micros, ChronoUnit.MICROS));
                 times(report, "%d µs away".formatted(micros), counted, bare);
             }
+            Future.join(direct.close(), proxied.close(), connection.close(), distant.close())
+                    .await(10, TimeUnit.SECONDS);
         }
         vertx.close().await(10, TimeUnit.SECONDS);
     }
 
-    private static RunCycle answering(Vertx vertx, int port) throws Exception {
-        RunCycle cycle = new RunCycle(vertx, stores(vertx, port));
+    private static RunCycle answering(Vertx vertx, LockStores stores) throws Exception {
+        RunCycle cycle = new RunCycle(vertx, stores);
         Eventually.eventually("MySQL responds", () -> once(cycle).succeeded());
         return cycle;
     }
