@@ -13,7 +13,7 @@ import io.github.indexercoordinator.doctor.NodeChecks;
 import io.github.indexercoordinator.doctor.RedisChecks;
 import io.github.indexercoordinator.doctor.RedisFacts;
 import io.github.indexercoordinator.doctor.StoreChecks;
-import io.github.indexercoordinator.fleet.FleetReader;
+import io.github.indexercoordinator.fleet.monitor.FleetReader;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockStores.Member;

@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.event.OutputPart;
-import io.github.indexercoordinator.fleet.FleetSnapshot;
-import io.github.indexercoordinator.fleet.JobStatus;
 import io.github.indexercoordinator.fleet.LockJson;
-import io.github.indexercoordinator.fleet.Member;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.http.StatusJson;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;

@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.fleet.FleetReader;
-import io.github.indexercoordinator.fleet.FleetSnapshot;
-import io.github.indexercoordinator.fleet.Member;
-import io.github.indexercoordinator.fleet.Membership;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.monitor.FleetReader;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.node.FleetSide;
 import java.util.List;
 import java.util.concurrent.Callable;

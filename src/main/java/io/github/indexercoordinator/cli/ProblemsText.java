@@ -2,8 +2,8 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.TimeText;
-import io.github.indexercoordinator.fleet.JobStatus;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
-import io.github.indexercoordinator.fleet.StoreStatus;
+import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;
 import java.time.Duration;

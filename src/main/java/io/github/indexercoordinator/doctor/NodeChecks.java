@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.doctor;
 
-import io.github.indexercoordinator.fleet.FleetSnapshot;
-import io.github.indexercoordinator.fleet.HealthRules;
-import io.github.indexercoordinator.fleet.Member;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.rules.HealthRules;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -26,12 +26,12 @@ public record FleetSources(
         EventNames names,
         Optional<MysqlLockStore> mysql) {
     /** A Redis connection that is up. */
-    Optional<RedisLink> anyRedis() {
+    public Optional<RedisLink> anyRedis() {
         return redis.values().stream().filter(RedisLink::isUp).findFirst();
     }
 
     /** Identifies the MySQL database; empty if unknown. Without Redis, nodes that see each other share it anyway. */
-    Future<String> database() {
+    public Future<String> database() {
         return mysql.filter(store -> !redis.isEmpty())
                 .map(store -> store.identity().otherwise(""))
                 .orElseGet(() -> Future.succeededFuture(""));

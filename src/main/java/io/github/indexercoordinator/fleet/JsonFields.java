@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads JSON that another version may have written. A missing or mistyped field yields an empty value. */
-record JsonFields(JsonObject json) {
+public record JsonFields(JsonObject json) {
     /** Later times could overflow in calculations. */
     private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
 
-    String text(String name) {
+    public String text(String name) {
         return json.getValue(name) instanceof String text ? text : "";
     }
 
@@ -20,11 +20,11 @@ record JsonFields(JsonObject json) {
         return json.getValue(name) instanceof Number number ? number.longValue() : 0;
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         return Boolean.TRUE.equals(json.getValue(name));
     }
 
-    Optional<Instant> instant(String name) {
+    public Optional<Instant> instant(String name) {
         try {
             return Optional.of(text(name))
                     .filter(text -> !text.isEmpty())
@@ -35,7 +35,7 @@ record JsonFields(JsonObject json) {
         }
     }
 
-    <T> List<T> list(String name, Class<T> type) {
+    public <T> List<T> list(String name, Class<T> type) {
         return json.getValue(name) instanceof JsonArray array
                 ? array.stream().filter(type::isInstance).map(type::cast).toList()
                 : List.of();

@@ -31,7 +31,7 @@ public final class LocalProblems {
     }
 
     /** The current result of each source, by kind. */
-    Map<String, Optional<List<Problem>>> poll() {
+    public Map<String, Optional<List<Problem>>> poll() {
         Map<String, Optional<List<Problem>>> results = new TreeMap<>();
         sources.forEach((kind, source) -> results.put(kind, source.get().map(this::redact)));
         return results;

@@ -1,6 +1,7 @@
 /**
- * What is wrong in the fleet. {@code FleetReader} reads a {@code FleetSnapshot}, the pure {@code HealthRules} turn it
- * into problems, and {@code FleetMonitor} repeats both on every node. All other packages only render the result.
+ * What is wrong in the fleet. {@code monitor} reads a {@code snapshot} of the {@code members} and jobs, and the pure
+ * {@code rules} turn it into a list of {@code Problem}. Other packages only render the result. This package holds the
+ * types that those four share.
  */
 @NullMarked
 package io.github.indexercoordinator.fleet;

@@ -1,14 +1,14 @@
 package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.config.Schedule;
-import io.github.indexercoordinator.fleet.FleetSnapshot;
-import io.github.indexercoordinator.fleet.JobStatus;
 import io.github.indexercoordinator.fleet.LockJson;
-import io.github.indexercoordinator.fleet.Member;
-import io.github.indexercoordinator.fleet.Membership;
 import io.github.indexercoordinator.fleet.Problem;
-import io.github.indexercoordinator.fleet.SignOfLife;
-import io.github.indexercoordinator.fleet.StoreStatus;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.SignOfLife;
+import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.config.Redactor;
-import io.github.indexercoordinator.fleet.FleetMonitor;
-import io.github.indexercoordinator.fleet.FleetSnapshot;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;

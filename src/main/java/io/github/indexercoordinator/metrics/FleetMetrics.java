@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.metrics;
 
-import io.github.indexercoordinator.fleet.FleetMonitor;
-import io.github.indexercoordinator.fleet.HealthReport;
-import io.github.indexercoordinator.fleet.HealthRules;
+import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.fleet.rules.HealthRules;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;

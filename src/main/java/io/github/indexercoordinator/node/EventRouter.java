@@ -13,7 +13,7 @@ import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.redis.LiveOutputs;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
-import io.github.indexercoordinator.fleet.FleetMonitor;
+import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.metrics.NodeMetrics;

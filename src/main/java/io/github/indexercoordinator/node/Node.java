@@ -6,7 +6,7 @@ import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.EventJson;
-import io.github.indexercoordinator.fleet.LiveNodeReader;
+import io.github.indexercoordinator.fleet.monitor.LiveNodeReader;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.OwnerToken;

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.notify;
 
-import io.github.indexercoordinator.fleet.HealthReport;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

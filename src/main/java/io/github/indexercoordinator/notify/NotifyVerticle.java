@@ -2,10 +2,10 @@ package io.github.indexercoordinator.notify;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NotifySettings;
-import io.github.indexercoordinator.fleet.HealthFeed;
-import io.github.indexercoordinator.fleet.HealthReport;
 import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.monitor.HealthFeed;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;

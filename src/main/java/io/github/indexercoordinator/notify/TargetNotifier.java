@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.notify;
 
 import io.github.indexercoordinator.config.NotifySettings;
-import io.github.indexercoordinator.fleet.HealthReport;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.Future;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.fleet.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.MariadbProcess;

@@ -5,7 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.fleet.FleetMonitor;
+import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardLauncher;

@@ -3,8 +3,8 @@ package io.github.indexercoordinator.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.NotifySettings;
-import io.github.indexercoordinator.fleet.HealthReport;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.records.MemoryRecordStore;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.Future;

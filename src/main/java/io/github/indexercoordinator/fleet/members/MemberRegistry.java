@@ -1,0 +1,131 @@
+package io.github.indexercoordinator.fleet.members;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.JsonFields;
+import io.github.indexercoordinator.records.SharedRecord;
+import io.github.indexercoordinator.records.SharedRecords;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The nodes' heartbeats in the shared records, merged with the registry of version 0.1. Confined to one context. */
+public final class MemberRegistry {
+    public static final String KIND = "node";
+
+    private final SharedRecords records;
+    private final LegacyRegistry legacy;
+
+    public MemberRegistry(FleetSources sources) {
+        records = sources.records();
+        legacy = new LegacyRegistry(sources);
+        records.validate(KIND, MemberRegistry::isValid);
+    }
+
+    /** Writes a node's heartbeat. The legacy timestamp follows, so it is never newer than the record. */
+    public Future<?> publish(Member node, String connectionName) {
+        JsonObject json = node.report()
+                .orElseThrow()
+                .toJson()
+                .put("version", node.version())
+                .put("host", node.host())
+                .put("configuration", node.configuration())
+                .put("database", node.database())
+                .put("at", node.seenAt().toString());
+        return records.put(KIND, node.name(), json, Membership.REMEMBERED)
+                .compose(written -> legacy.register(node.name(), connectionName, node.seenAt()));
+    }
+
+    /** The last heartbeat under this name, unless that node has left. */
+    public Future<Optional<Member>> find(String name) {
+        return records.read(KIND, name)
+                .map(found -> found.filter(record -> !hasLeft(record)).map(MemberRegistry::member));
+    }
+
+    /** Marks a node as having left. The mark also overrides a legacy timestamp that could not be removed. */
+    public Future<?> remove(String name, Instant now) {
+        JsonObject mark = JsonObject.of("left", true, "at", now.toString());
+        return legacy.remove(name).compose(removed -> records.put(KIND, name, mark, Membership.REMEMBERED));
+    }
+
+    /** When to run CLIENT LIST, which is slow on a server with many clients. */
+    public enum ClientList {
+        ALWAYS,
+        IF_LEGACY_NODES_REGISTERED
+    }
+
+    /** Fails if no store responds. */
+    public Future<Membership> read(Configuration configuration, ClientList clientList, Instant now) {
+        return legacy.timestamps()
+                .transform(timestamps -> records.contents(KIND).compose(contents -> {
+                    List<SharedRecord> heartbeats = contents.records();
+                    Map<String, Instant> legacyOnly =
+                            new HashMap<>(timestamps.succeeded() ? timestamps.result() : Map.of());
+                    contents.unreadable().forEach(legacyOnly::remove);
+                    List<Membership.Sighting> all = new ArrayList<>();
+                    for (SharedRecord heartbeat : heartbeats) {
+                        Member node = member(heartbeat);
+                        boolean downgraded = legacyOnly
+                                .getOrDefault(node.name(), Instant.EPOCH)
+                                .isAfter(node.seenAt());
+                        if (!downgraded) {
+                            legacyOnly.remove(node.name());
+                        }
+                        if (!downgraded && !hasLeft(heartbeat)) {
+                            all.add(new Membership.Sighting(
+                                    node, heartbeat.age().compareTo(Membership.GONE_AFTER) < 0));
+                        }
+                    }
+                    Future<List<Membership.Sighting>> older = clientList == ClientList.ALWAYS || !legacyOnly.isEmpty()
+                            ? legacy.nodes(legacyOnly, configuration.names(), now)
+                            : Future.succeededFuture(List.of());
+                    return older.eventually(() -> removeExpired(legacyOnly, now))
+                            .map(found -> {
+                                all.addAll(found);
+                                return Membership.of(all, now, timestamps.succeeded())
+                                        .withJustStopped(justStopped(heartbeats))
+                                        .withUnreadable(contents.unreadable(), now);
+                            });
+                }));
+    }
+
+    private Future<?> removeExpired(Map<String, Instant> timestamps, Instant now) {
+        return Future.join(timestamps.entrySet().stream()
+                .filter(entry -> entry.getValue().plus(Membership.REMEMBERED).isBefore(now))
+                .map(entry -> legacy.remove(entry.getKey()))
+                .toList());
+    }
+
+    private static List<String> justStopped(List<SharedRecord> heartbeats) {
+        return heartbeats.stream()
+                .filter(heartbeat -> hasLeft(heartbeat) && heartbeat.age().compareTo(Membership.GONE_AFTER) < 0)
+                .map(SharedRecord::name)
+                .toList();
+    }
+
+    private static boolean isValid(JsonObject heartbeat) {
+        JsonFields fields = new JsonFields(heartbeat);
+        return fields.instant("at").isPresent() && (fields.flag("left") || NodeReport.isValid(fields));
+    }
+
+    private static boolean hasLeft(SharedRecord heartbeat) {
+        return new JsonFields(heartbeat.value()).flag("left");
+    }
+
+    private static Member member(SharedRecord heartbeat) {
+        JsonFields fields = new JsonFields(heartbeat.value());
+        return new Member(
+                heartbeat.name(),
+                fields.text("version"),
+                fields.text("host"),
+                fields.text("configuration"),
+                fields.text("database"),
+                fields.instant("at").orElse(Instant.EPOCH),
+                Optional.of(NodeReport.fromJson(fields)));
+    }
+}

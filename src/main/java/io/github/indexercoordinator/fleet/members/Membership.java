@@ -1,0 +1,93 @@
+package io.github.indexercoordinator.fleet.members;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The fleet's nodes, each list sorted by name. A node that stopped cleanly or was forgotten is in none.
+ *
+ * @param gone nodes whose heartbeats have stopped
+ * @param uncertain nodes that have not had the time to send a heartbeat since a store outage, or whose heartbeat is
+ *     unreadable
+ * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
+ * @param settings the shared settings by configuration hash; only read when the hashes differ
+ * @param justStopped the names of nodes that stopped cleanly a moment ago and may be restarting
+ */
+public record Membership(
+        List<Member> live,
+        List<Member> gone,
+        List<Member> uncertain,
+        boolean complete,
+        Map<String, SettingDigests> settings,
+        List<String> justStopped) {
+    /** How often a node publishes its heartbeat. */
+    public static final Duration HEARTBEAT = Duration.ofSeconds(9);
+
+    /** A node is gone after missing three heartbeats. */
+    public static final Duration GONE_AFTER = Duration.ofSeconds(35);
+
+    /** How long a node that is gone stays listed. */
+    static final Duration REMEMBERED = Duration.ofHours(24);
+
+    /** A node, and whether its last sign of life is recent enough. */
+    public record Sighting(Member node, boolean live) {}
+
+    /** Sorts nodes into the three lists. */
+    public static Membership of(List<Sighting> sightings, Instant now, boolean complete) {
+        Map<Boolean, List<Member>> byLiveness = sightings.stream()
+                .filter(seen -> seen.live() || seen.node().seenAt().isAfter(now.minus(REMEMBERED)))
+                .sorted(Comparator.comparing(seen -> seen.node().name()))
+                .collect(Collectors.partitioningBy(
+                        Sighting::live, Collectors.mapping(Sighting::node, Collectors.toList())));
+        List<Member> live = byLiveness.getOrDefault(true, List.of());
+        List<Member> late = byLiveness.getOrDefault(false, List.of());
+        Membership settled = new Membership(live, late, List.of(), complete, Map.of(), List.of());
+        boolean justRecovered = settled.recoveredAt()
+                .filter(at -> now.isBefore(at.plus(GONE_AFTER)))
+                .isPresent();
+        return justRecovered ? new Membership(live, List.of(), late, complete, Map.of(), List.of()) : settled;
+    }
+
+    public Membership withSettings(Map<String, SettingDigests> known) {
+        return new Membership(live, gone, uncertain, complete, Map.copyOf(known), justStopped);
+    }
+
+    public Membership withJustStopped(List<String> names) {
+        return new Membership(live, gone, uncertain, complete, settings, names);
+    }
+
+    Membership withUnreadable(List<String> names, Instant now) {
+        Stream<Member> unreadable = names.stream().map(name -> new Member(name, "", "", "", "", now, Optional.empty()));
+        List<Member> all = Stream.concat(uncertain.stream(), unreadable)
+                .sorted(Comparator.comparing(Member::name))
+                .toList();
+        return new Membership(live, gone, all, complete, settings, justStopped);
+    }
+
+    /** The reports of the live nodes. */
+    public List<NodeReport> reports() {
+        return live.stream().flatMap(node -> node.report().stream()).toList();
+    }
+
+    /** The end of the last store outage; empty if it affected only some nodes. */
+    public Optional<Instant> recoveredAt() {
+        return reports().stream()
+                .flatMap(report -> report.recoveredAt().stream())
+                .max(Comparator.naturalOrder())
+                .filter(end -> live.stream().noneMatch(node -> workedThrough(node, end)));
+    }
+
+    private static boolean workedThrough(Member node, Instant outageEnd) {
+        return node.seenAt().isAfter(outageEnd)
+                && node.report()
+                        .map(report -> report.recoveredAt().orElse(report.startedAt()))
+                        .filter(since -> since.plus(GONE_AFTER).isBefore(outageEnd))
+                        .isPresent();
+    }
+}

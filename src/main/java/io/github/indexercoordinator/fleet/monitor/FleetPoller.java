@@ -1,0 +1,228 @@
+package io.github.indexercoordinator.fleet.monitor;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.members.MemberRegistry;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.members.NodeReport;
+import io.github.indexercoordinator.fleet.members.SettingsExchange;
+import io.github.indexercoordinator.fleet.snapshot.Expectations;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One round of a node's monitoring: publish the heartbeat, then read what may have changed. Confined to the monitor's
+ * context, except where noted. Rounds must not overlap.
+ */
+final class FleetPoller {
+    private static final Logger LOG = LoggerFactory.getLogger(FleetPoller.class);
+
+    /** Restores records that a store lost without an outage, for example to FLUSHDB. */
+    private static final Duration REPUBLISH_INTERVAL = Duration.ofMinutes(30);
+
+    /** Shorter than the time between rounds, so that each round sees the runs of other nodes. */
+    private static final Duration MAX_AGE_WITHOUT_EVENTS = Duration.ofSeconds(1);
+
+    private final LiveConfiguration live;
+    private final FleetSources sources;
+    private final LocalNode node;
+    private final BootClock clock;
+    private final StoreProbe stores;
+    private final MemberRegistry registry;
+    private final SettingsExchange settings;
+    private final Expectations expectations;
+    private final JobReader jobs;
+    private final SelfReport self;
+    private final String initialHash;
+    private final AtomicBoolean storesChanged = new AtomicBoolean(true);
+
+    private String database = "";
+    private Optional<Membership> nodes = Optional.empty();
+    private Duration heartbeatAt;
+    private Duration republishAt = Duration.ZERO;
+    private String publishedHash = "";
+    private boolean expectationsDue;
+    private boolean historyRead;
+
+    FleetPoller(LiveConfiguration live, FleetSources sources, LocalNode node, BootClock clock) {
+        this.live = live;
+        this.sources = sources;
+        this.node = node;
+        this.clock = clock;
+        stores = new StoreProbe(sources, clock);
+        registry = new MemberRegistry(sources);
+        settings = new SettingsExchange(sources.records());
+        expectations = new Expectations(sources.records());
+        jobs = new JobReader(sources.ledgers(), expectations, this::heartbeatIfDue);
+        self = new SelfReport(live.current().node(), node, stores);
+        initialHash = live.current().hash();
+        heartbeatAt = clock.now();
+    }
+
+    /** Thread-safe. */
+    void storesChanged() {
+        storesChanged.set(true);
+    }
+
+    void triggerDropped(String job) {
+        self.triggerDropped(job);
+    }
+
+    /** Publishes the heartbeat and reads the membership, if either is due. Never fails. */
+    Future<?> heartbeat(Duration maxAge) {
+        Configuration configuration = live.current();
+        Duration age = clock.now().minus(heartbeatAt);
+        if (storesChanged.getAndSet(false)) {
+            // A restarted store may be empty.
+            publishedHash = "";
+        } else if (age.compareTo(Membership.HEARTBEAT) < 0 && isSettled() && !self.hasNews(configuration, database)) {
+            return age.compareTo(maxAge) < 0
+                    ? Future.succeededFuture()
+                    : readNodes(configuration).otherwiseEmpty();
+        }
+        if (age.compareTo(Membership.HEARTBEAT.multipliedBy(2)) > 0) {
+            // This process was frozen, and the other nodes may have been too.
+            self.setAvailable(false);
+        }
+        heartbeatAt = clock.now();
+        return stores.probe()
+                .compose(probed -> publish(configuration))
+                .compose(published -> sources.records().recheckSkipped())
+                .compose(checked -> readNodes(configuration))
+                .onFailure(cause -> {
+                    LOG.debug("could not exchange node heartbeats: {}", cause.getMessage());
+                    nodes = Optional.empty();
+                    self.setAvailable(false);
+                })
+                .otherwiseEmpty();
+    }
+
+    /** Keeps this node from being reported as gone while it reads thousands of jobs from a slow store. */
+    private Future<?> heartbeatIfDue() {
+        boolean due = clock.now().minus(heartbeatAt).compareTo(Membership.HEARTBEAT) >= 0;
+        return due ? heartbeat(Duration.ZERO) : Future.succeededFuture();
+    }
+
+    private boolean isSettled() {
+        return nodes.isPresent() && stores.stores().stream().allMatch(StoreStatus::isUp);
+    }
+
+    private boolean allStoresDown() {
+        return stores.stores().stream().noneMatch(StoreStatus::isUp);
+    }
+
+    private Future<?> publish(Configuration configuration) {
+        if (allStoresDown()) {
+            return Future.failedFuture("all lock stores are down");
+        }
+        self.setAvailable(snapshot(configuration, List.of()).canLock());
+        return Future.all(
+                        sources.database().onSuccess(identity -> database = identity),
+                        registry.find(configuration.node()).onSuccess(stored -> stored.ifPresent(self::found)),
+                        publishSettings(configuration))
+                .compose(ready -> {
+                    Member heartbeat = self.heartbeat(configuration, database);
+                    String connection = node.connectionName().apply(database.isEmpty() ? "looks" : "looks/" + database);
+                    return registry.publish(heartbeat, connection).onSuccess(written -> self.published(heartbeat));
+                });
+    }
+
+    private Future<?> publishSettings(Configuration configuration) {
+        if (publishedHash.equals(configuration.hash()) && clock.now().compareTo(republishAt) < 0) {
+            return Future.succeededFuture();
+        }
+        expectationsDue = true;
+        return settings.publish(configuration).onSuccess(written -> {
+            publishedHash = configuration.hash();
+            republishAt = clock.now().plus(REPUBLISH_INTERVAL);
+        });
+    }
+
+    private Future<?> readNodes(Configuration configuration) {
+        return registry.read(configuration, MemberRegistry.ClientList.IF_LEGACY_NODES_REGISTERED, stores.now())
+                .compose(found -> settings.addTo(found, configuration))
+                .andThen(read -> nodes = Optional.ofNullable(read.result()));
+    }
+
+    /**
+     * Runs one round.
+     *
+     * @param maxAge the age at which data without a known change is read again
+     */
+    Future<FleetSnapshot> poll(Duration maxAge) {
+        Configuration configuration = live.current();
+        return heartbeat(maxAge)
+                .compose(published -> readJobs(configuration, maxAge))
+                .map(statuses -> {
+                    self.update(statuses);
+                    return snapshot(configuration, statuses);
+                });
+    }
+
+    private Future<List<JobStatus>> readJobs(Configuration configuration, Duration maxAge) {
+        Collection<IndexerSettings> all = configuration.indexers().values();
+        if (allStoresDown()) {
+            return Future.succeededFuture(jobs.markUnread(all));
+        }
+        Duration jobsMaxAge = receivesEvents() ? maxAge : Collections.min(List.of(maxAge, MAX_AGE_WITHOUT_EVENTS));
+        boolean update = expectationsDue;
+        Future<?> loaded = update ? expectations.load() : Future.succeededFuture();
+        return Future.join(loaded, readHistoryOnce())
+                .transform(prepared -> jobs.read(all, stores.now(), jobsMaxAge))
+                .compose(statuses -> {
+                    if (!update || loaded.failed()) {
+                        return Future.succeededFuture(statuses);
+                    }
+                    // A reload during the read needs another update.
+                    expectationsDue =
+                            !configuration.hash().equals(live.current().hash());
+                    expectations.update(statuses, !initialHash.equals(configuration.hash()), stores.now());
+                    return jobs.read(all, stores.now(), jobsMaxAge);
+                });
+    }
+
+    private Future<?> readHistoryOnce() {
+        if (historyRead) {
+            return Future.succeededFuture();
+        }
+        historyRead = true;
+        return HistoryDigest.read(sources, stores.now()).onSuccess(jobs::use);
+    }
+
+    /** Without Redis, no event announces the runs of other nodes. */
+    private boolean receivesEvents() {
+        return stores.stores().stream().anyMatch(store -> store.isRedis() && store.isUp());
+    }
+
+    private FleetSnapshot snapshot(Configuration configuration, List<JobStatus> statuses) {
+        Optional<NodeReport> own = self.heartbeat(configuration, database).report();
+        return new FleetSnapshot(
+                stores.now(),
+                configuration,
+                database,
+                stores.stores(),
+                statuses,
+                nodes,
+                own,
+                sources.records().skipped());
+    }
+
+    /** Removes this node from the membership. */
+    Future<?> leave() {
+        return registry.remove(live.current().node(), stores.now());
+    }
+}

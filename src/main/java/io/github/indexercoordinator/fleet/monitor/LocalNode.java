@@ -1,0 +1,20 @@
+package io.github.indexercoordinator.fleet.monitor;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.fleet.LocalProblems;
+import io.vertx.core.Future;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * What the monitor needs to know about the node that it runs on.
+ *
+ * @param connectionName gives the Redis client name for a role, under the current configuration
+ * @param startFault checks why a job's command cannot start on this host; yields an empty text if it can
+ */
+public record LocalNode(
+        String version,
+        String host,
+        LocalProblems problems,
+        UnaryOperator<String> connectionName,
+        Function<IndexerSettings, Future<String>> startFault) {}

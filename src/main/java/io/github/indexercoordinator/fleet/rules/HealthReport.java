@@ -1,0 +1,50 @@
+package io.github.indexercoordinator.fleet.rules;
+
+import io.github.indexercoordinator.fleet.Problem;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The result of applying the health rules to one snapshot.
+ *
+ * @param problems the most severe first
+ * @param unknownKinds kinds that could not be evaluated for any subject
+ * @param unknown single problems that could not be evaluated
+ * @param quorumLost whether the observer can use no lock store, or only a minority of the Redlock servers
+ * @param heartbeatSkipped whether a heartbeat was unreadable, and with it the problems that its node reports
+ */
+public record HealthReport(
+        Instant at,
+        List<Problem> problems,
+        Set<String> unknownKinds,
+        Set<Problem.Key> unknown,
+        boolean quorumLost,
+        boolean heartbeatSkipped) {
+
+    /** A report for which every heartbeat was readable. */
+    public HealthReport(
+            Instant at,
+            List<Problem> problems,
+            Set<String> unknownKinds,
+            Set<Problem.Key> unknown,
+            boolean quorumLost) {
+        this(at, problems, unknownKinds, unknown, quorumLost, /* heartbeatSkipped= */ false);
+    }
+
+    /** Whether problems of this kind may be missing from the list, whatever their subject. */
+    public boolean isUnknownKind(String kind) {
+        return unknownKinds.contains(kind) || (heartbeatSkipped && HealthRules.isReportedByNodes(kind));
+    }
+
+    /** Whether the data to evaluate this problem is missing. Its absence from the list then proves nothing. */
+    public boolean isUnknown(Problem.Key key) {
+        return isUnknownKind(key.kind()) || unknown.contains(key);
+    }
+
+    /** Whether there is evidence that this problem does not exist now. */
+    public boolean isResolved(Problem.Key key) {
+        return !isUnknown(key)
+                && problems.stream().noneMatch(problem -> problem.key().equals(key));
+    }
+}

@@ -1,0 +1,136 @@
+package io.github.indexercoordinator.fleet.rules;
+
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.members.MemberRegistry;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.members.NodeReport;
+import io.github.indexercoordinator.fleet.members.SettingsExchange;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The only place that decides what is wrong in the fleet. */
+public final class HealthRules {
+    /** Problems of equal severity are listed in this order, so causes come before their effects. */
+    private static final List<HealthRule> ALL = List.of(
+            new StoreDownRule(),
+            new NoNodesRule(),
+            new NodeGoneRule(),
+            new NoEligibleNodeRule(),
+            new OldNodeRule(),
+            new DuplicateNodeRule(),
+            new DatabaseMismatchRule(),
+            new ConfigMismatchRule(),
+            new LedgerFaultRule(),
+            new SkippedRecordRule(),
+            new RestoredRunRule(),
+            new BlockedRule(),
+            new InterruptedRule(),
+            new FailingRule(),
+            new HungRule(),
+            new OverdueRule(),
+            new MissedRunRule(),
+            new LongPauseRule());
+
+    private HealthRules() {}
+
+    /** The kinds that the rules report. Nodes add further kinds through {@link LocalProblems}. */
+    public static List<String> kinds() {
+        return ALL.stream().map(HealthRule::kind).distinct().toList();
+    }
+
+    /** Whether problems of this kind can come from a node's heartbeat. */
+    static boolean isReportedByNodes(String kind) {
+        return !kinds().contains(kind)
+                || Set.of("store-down", "duplicate-node", SkippedRecordRule.KIND)
+                        .contains(kind);
+    }
+
+    /** Applies every rule, and adds the problems that nodes report about themselves. */
+    public static HealthReport evaluate(FleetSnapshot fleet) {
+        Results results = new Results();
+        ALL.forEach(rule -> rule.check(fleet, results.of(rule.kind())));
+        fleet.nodes().ifPresent(results::addReportedBy);
+        for (String job : jobsOfOtherNodes(fleet)) {
+            kinds().forEach(kind -> results.unknown.add(new Problem.Key(kind, job)));
+        }
+        if (lacksSettingsOfOtherNodes(fleet)) {
+            results.unknownKinds.addAll(kinds());
+        }
+        fleet.observer().ifPresent(own -> {
+            results.add(own);
+            if (fleet.nodes().isEmpty()) {
+                results.unknownKinds.addAll(own.kinds());
+            }
+        });
+        return new HealthReport(
+                fleet.at(),
+                results.problems.values().stream()
+                        .sorted(Comparator.comparing(Problem::severity).reversed())
+                        .toList(),
+                Set.copyOf(results.unknownKinds),
+                Set.copyOf(results.unknown),
+                !fleet.hasQuorum(),
+                !fleet.skippedNames(MemberRegistry.KIND).isEmpty());
+    }
+
+    /** Without a differing node's settings, the reader does not know which jobs exist only there. */
+    private static boolean lacksSettingsOfOtherNodes(FleetSnapshot fleet) {
+        return !fleet.skippedNames(SettingsExchange.KIND).isEmpty()
+                && fleet.liveNodes().stream()
+                        .anyMatch(node -> !node.configuration()
+                                .equals(fleet.configuration().hash()));
+    }
+
+    /** While configurations differ, the reader cannot judge the jobs that only other nodes have. */
+    private static List<String> jobsOfOtherNodes(FleetSnapshot fleet) {
+        return fleet.nodes().stream()
+                .flatMap(nodes -> nodes.settings().values().stream())
+                .flatMap(settings -> settings.jobNames().stream())
+                .filter(job -> !fleet.configuration().indexers().containsKey(job))
+                .toList();
+    }
+
+    private static final class Results {
+        private final Map<Problem.Key, Problem> problems = new LinkedHashMap<>();
+        private final Set<String> unknownKinds = new HashSet<>();
+        private final Set<Problem.Key> unknown = new HashSet<>();
+
+        void addReportedBy(Membership nodes) {
+            nodes.reports().forEach(this::add);
+            Stream.concat(nodes.gone().stream(), nodes.uncertain().stream())
+                    .flatMap(node -> node.report().stream())
+                    .flatMap(report -> report.problems().stream())
+                    .forEach(problem -> unknown.add(problem.key()));
+        }
+
+        void add(NodeReport report) {
+            report.problems().forEach(problem -> problems.putIfAbsent(problem.key(), problem));
+            unknownKinds.addAll(report.unknownKinds());
+        }
+
+        HealthRule.Findings of(String kind) {
+            return new HealthRule.Findings() {
+                @Override
+                public void report(Problem problem) {
+                    problems.putIfAbsent(problem.key(), problem);
+                }
+
+                @Override
+                public void unknown(String subject) {
+                    unknown.add(new Problem.Key(kind, subject));
+                }
+
+                @Override
+                public void unknownForAll() {
+                    unknownKinds.add(kind);
+                }
+            };
+        }
+    }
+}

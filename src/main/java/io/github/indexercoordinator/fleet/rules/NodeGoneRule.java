@@ -1,0 +1,30 @@
+package io.github.indexercoordinator.fleet.rules;
+
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+
+/** A node's heartbeats stopped without a clean shutdown. */
+final class NodeGoneRule extends NodeRule {
+    @Override
+    public String kind() {
+        return "node-gone";
+    }
+
+    @Override
+    void check(Membership nodes, FleetSnapshot fleet, Findings findings) {
+        for (Member node : nodes.gone()) {
+            // A version 0.1 node is listed as soon as its connection drops, and may just be reconnecting.
+            boolean recent = node.seenAt().plus(Membership.GONE_AFTER).isAfter(fleet.at());
+            findings.report(Problem.critical(
+                            kind(),
+                            node.name(),
+                            node.name() + " is gone: it stopped sending heartbeats",
+                            "On %s: systemctl status indexer-coordinator. If it was retired: indexer-coordinator forget %s"
+                                    .formatted(node.name(), node.name()))
+                    .withSince(node.seenAt())
+                    .withQuiet(recent));
+        }
+    }
+}

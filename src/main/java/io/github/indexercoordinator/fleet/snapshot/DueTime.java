@@ -1,0 +1,64 @@
+package io.github.indexercoordinator.fleet.snapshot;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.lock.RunStats;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * When a job's next run is expected.
+ *
+ * @param interval the expected time between two runs
+ * @param grace how late the run may start; never longer than the interval
+ */
+public record DueTime(Instant at, Duration interval, Duration grace) {
+    private static final Duration MAX_GRACE = Duration.ofMinutes(5);
+
+    /** A crontab in local time runs an hour late when daylight saving time ends. */
+    private static final Duration CLOCK_CHANGE = Duration.ofHours(1);
+
+    /** The job is overdue after this time. */
+    public Instant overdueAt() {
+        return at.plus(grace);
+    }
+
+    /** Empty if the job has neither {@code expectEvery} nor {@code schedule}, or there is no time to count from. */
+    public static Optional<DueTime> of(
+            IndexerSettings job, RunStats runs, Pause pause, Optional<Expectation> expectation) {
+        if (Expectation.cadenceOf(job).isEmpty()
+                || expectation.filter(known -> !known.describes(job)).isPresent()) {
+            return Optional.empty();
+        }
+        long configuredAt = expectation
+                .filter(known -> known.changed() || runs.startedAt() == 0)
+                .map(known -> known.since().toEpochMilli())
+                .orElse(0L);
+        long resumedAt = Math.max(pause.since(), pause.until() / 1000);
+        long from = Math.max(runs.startedAt(), Math.max(configuredAt, resumedAt));
+        if (from == 0) {
+            return Optional.empty();
+        }
+        DueTime due = after(Instant.ofEpochMilli(from), job);
+        // Triggers that arrive during a run are skipped, so after a long run the count starts at its end.
+        Instant ended = Instant.ofEpochMilli(runs.endedAt());
+        return Optional.of(ended.isAfter(due.at) ? after(ended, job) : due);
+    }
+
+    private static DueTime after(Instant from, IndexerSettings job) {
+        Optional<Duration> every = job.policy().expectEvery();
+        if (every.isPresent()) {
+            Duration grace = every.get().toHours() >= 2 ? CLOCK_CHANGE.plus(MAX_GRACE) : MAX_GRACE;
+            return new DueTime(from.plus(every.get()), every.get(), Collections.min(List.of(every.get(), grace)));
+        }
+        Schedule schedule = job.schedule().orElseThrow();
+        // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
+        Instant slot = schedule.next(from.plusSeconds(30));
+        Duration interval = Duration.between(slot, schedule.next(slot));
+        return new DueTime(slot, interval, Collections.min(List.of(interval, MAX_GRACE)));
+    }
+}

@@ -1,0 +1,103 @@
+package io.github.indexercoordinator.fleet.snapshot;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.RedisSettings;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.members.MemberRegistry;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.members.NodeReport;
+import io.github.indexercoordinator.records.SkippedRecord;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of the fleet as one node or command read it.
+ *
+ * @param at by a lock store's clock
+ * @param configuration the reader's configuration
+ * @param database identifies the reader's MySQL database; empty if there is none or it is unknown
+ * @param nodes empty if the heartbeats could not be read
+ * @param observer the reading node's own report, which is available without a store; empty for a command
+ * @param skipped the shared records that the reader could not read
+ */
+public record FleetSnapshot(
+        Instant at,
+        Configuration configuration,
+        String database,
+        List<StoreStatus> stores,
+        List<JobStatus> jobs,
+        Optional<Membership> nodes,
+        Optional<NodeReport> observer,
+        List<SkippedRecord> skipped) {
+
+    /** Whether a copy of this node's heartbeat was unreadable. */
+    public boolean hasSkippedHeartbeat(String node) {
+        return skippedNames(MemberRegistry.KIND).contains(node);
+    }
+
+    public List<String> skippedNames(String kind) {
+        return skipped.stream()
+                .filter(record -> record.kind().equals(kind))
+                .map(SkippedRecord::name)
+                .toList();
+    }
+
+    /** Whether enough stores are up for a job to start. */
+    public boolean canLock() {
+        return hasQuorum() && stores.stream().filter(StoreStatus::required).allMatch(StoreStatus::isUp);
+    }
+
+    /** Whether enough stores are up for nodes to share records. */
+    public boolean hasQuorum() {
+        int quorum = configuration.redis().topology() == RedisSettings.Topology.REDLOCK ? stores.size() / 2 + 1 : 1;
+        return stores.stream().filter(StoreStatus::isUp).count() >= quorum;
+    }
+
+    /** Whether no store answered at all. */
+    public boolean isUnreadable() {
+        return stores.stream().noneMatch(StoreStatus::isUp) && jobs.stream().noneMatch(JobStatus::isCurrent);
+    }
+
+    /** The sources that could not be read completely: {@code jobs}, {@code nodes}. */
+    public List<String> missing() {
+        List<String> missing = new ArrayList<>();
+        if (!jobs.stream().allMatch(JobStatus::isCurrent)) {
+            missing.add("jobs");
+        }
+        if (!knowsAllNodes()) {
+            missing.add("nodes");
+        }
+        return missing;
+    }
+
+    public boolean knowsAllNodes() {
+        return nodes.filter(Membership::complete).isPresent()
+                && skippedNames(MemberRegistry.KIND).isEmpty();
+    }
+
+    /** The live nodes; none if the membership is unknown. */
+    public List<Member> liveNodes() {
+        return nodes.map(Membership::live).orElse(List.of());
+    }
+
+    /** The running job whose group keeps this job from starting. */
+    public Optional<JobStatus> blockerOf(JobStatus job) {
+        List<String> groups = job.settings().groups();
+        if (groups.isEmpty() || job.lock().holder().isPresent()) {
+            return Optional.empty();
+        }
+        return jobs.stream()
+                .filter(other -> !Collections.disjoint(groups, other.settings().groups()))
+                .filter(other -> other.lock().holder().isPresent())
+                .findFirst();
+    }
+
+    /** The node that has a run's output, if no Redis makes it available on every server. */
+    public Optional<String> outputOnlyOn(String node) {
+        boolean shared = stores.stream().anyMatch(store -> store.isRedis() && store.isUp());
+        return shared ? Optional.empty() : Optional.of(node);
+    }
+}

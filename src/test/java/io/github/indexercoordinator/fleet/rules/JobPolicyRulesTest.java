@@ -1,0 +1,68 @@
+package io.github.indexercoordinator.fleet.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.lock.AtMostOnce;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+final class JobPolicyRulesTest {
+    @Test
+    void abandonedRunIsOneProblem() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("onInterrupt: fail");
+        fleet.running(Duration.ofSeconds(5), Duration.ofSeconds(55));
+        fleet.ledgerChange =
+                ledger -> ledger.ended(AtMostOnce.asFailure(ledger.last().ended("interrupted", "", 1), 1), true);
+
+        assertThat(fleet.problems()).isEqualTo("interrupted price");
+    }
+
+    @Test
+    void jobNeedsOneOfItsNodes() throws Exception {
+        assertThat(new SnapshotBuilder("nodes: [db1]").problems()).isEqualTo("no-nodes price");
+        assertThat(new SnapshotBuilder("nodes: [db1, 'web?']").problems()).isEmpty();
+    }
+
+    @Test
+    void restartOfTheOnlyEligibleNodeNotifiesNoOne() throws Exception {
+        assertThat(problems("nodes: [db1]", nodes -> nodes)).map(Problem::quiet).containsExactly(false);
+        assertThat(problems("nodes: [db1]", nodes -> nodes.withJustStopped(List.of("db1"))))
+                .map(Problem::quiet)
+                .containsExactly(true);
+    }
+
+    @Test
+    void oldNodeIsCriticalOnlyWithSettingsThatItIgnores() throws Exception {
+        Member old = new Member("web1", "0.1.0", "", "", "", SnapshotBuilder.NOW, Optional.empty());
+        Membership members = Membership.of(List.of(new Membership.Sighting(old, true)), SnapshotBuilder.NOW, true);
+
+        assertThat(problems("", nodes -> members)).map(Problem::kind).doesNotContain("old-node");
+        for (String setting : List.of("onInterrupt: fail", "nodes: [web1]")) {
+            assertThat(problems(setting, nodes -> members))
+                    .filteredOn(problem -> problem.severity() == Problem.Severity.CRITICAL)
+                    .map(Problem::key)
+                    .containsExactly(new Problem.Key("old-node", "web1"));
+        }
+    }
+
+    private static List<Problem> problems(String jobSettings, UnaryOperator<Membership> change) throws Exception {
+        FleetSnapshot fleet = new SnapshotBuilder(jobSettings).build();
+        return HealthRules.evaluate(new FleetSnapshot(
+                        fleet.at(),
+                        fleet.configuration(),
+                        fleet.database(),
+                        fleet.stores(),
+                        fleet.jobs(),
+                        fleet.nodes().map(change),
+                        fleet.observer(),
+                        fleet.skipped()))
+                .problems();
+    }
+}
