@@ -41,7 +41,8 @@ final class ViewQueue
     /** @param list<int> $entities */
     public function requeue(array $entities): void
     {
-        $this->countAsRequeued($entities, $this->unprocessed());
+        // Rows up to the view's version do not count as pending, because a rebuild may have covered them.
+        $this->countAsRequeued($entities, $this->log->entities($this->reloadVersion()));
         $this->log->append($entities);
     }
 

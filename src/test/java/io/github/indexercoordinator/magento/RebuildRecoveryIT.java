@@ -112,6 +112,16 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
+    void catchingUpAfterARebuildDoesNotCauseAnotherRebuild() throws Exception {
+        changeMany(PRICE, 50);
+        changeMany(GRID, 50);
+        rebuild("customer_grid");
+        assertThat(run(0, PhpScript.UPDATE_VIEWS, "customer_grid=10")).doesNotContain("left to a full reindex");
+        assertThat(indexed(GRID)).hasSize(50);
+        assertThat(shop.database().state("customer_grid")).isEqualTo("valid");
+    }
+
+    @Test
     void hugeBacklogOfASourceNeedsLittleStateAndCausesNoRebuildOfItsDependent() throws Exception {
         setView(PRICE, "suspended");
         changeMany(PRICE, 21000);
