@@ -36,7 +36,7 @@ final class ViewUpdater
         }
         $head = $queue->log->head();
         // If the changelog was recreated, the remembered version would name a different row.
-        $queue->repeatAfter($head);
+        $queue->repeatAfter(min($head, $from));
         if ($head < $from) {
             // After a reset of the changelog's counter, requeued rows would be skipped too. Nodes report this state.
             return;

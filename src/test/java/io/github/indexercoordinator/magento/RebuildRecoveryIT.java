@@ -190,6 +190,24 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
+    void lateChangeInARecreatedChangelogIsNotTakenForTheProcessedRow() throws Exception {
+        shop.change(PRICE, 1);
+        scheduledRun();
+        // In newer Magento versions, switching to "Update on Save" and back has this effect.
+        shop.database().tell("""
+                TRUNCATE m2_catalog_product_price_cl;
+                UPDATE m2_mview_state SET version_id = 0 WHERE view_id = 'catalog_product_price'
+                """);
+        MysqlProbe slow = beginChange(PRICE, 2);
+        shop.change(PRICE, 3);
+        Process update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
+        slow.tell("COMMIT");
+        release(update);
+        scheduledRun();
+        assertThat(indexed(PRICE)).containsExactly(1, 3, 2);
+    }
+
+    @Test
     void viewWhoseSuspensionWasOverwrittenWaitsForTheRebuild() throws Exception {
         shop.setStatus(PRICE, "invalid");
         Process rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
