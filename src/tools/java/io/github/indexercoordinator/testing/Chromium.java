@@ -61,7 +61,11 @@ public final class Chromium implements AutoCloseable {
         Assumptions.assumeTrue(
                 executable.isPresent(), "no Chromium: the dashboard is not tried (Debian: apt-get install chromium)");
         Chromium browser = new Chromium(executable.orElseThrow());
-        Eventually.eventually("Chromium listens", () -> Files.exists(browser.portFile()));
+        // Chromium creates the file before it writes the port and a line break.
+        Eventually.eventually(
+                "Chromium listens",
+                () -> Files.exists(browser.portFile())
+                        && Files.readString(browser.portFile()).contains("\n"));
         return browser;
     }
 
