@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The owner token with which a {@link Race} asks for its next run, and the grant that may already be stored under it.
  *
  * <p>If the reply to a grant is lost, the node cannot know whether the store has set the locks and published {@code
- * lock-won}. It does not start the command, and keeps the token. The next attempt then has one of two results:
+ * lock-won}. Unless the other stores are enough, the race ends undecided and keeps the token. The next race then has
+ * one of two results:
  *
  * <ul>
  *   <li>It grants the same run. The write is repeated and the run starts. Redis publishes one {@code lock-won} for
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *       and publishes {@code released}. The next run gets a new token.
  * </ul>
  *
- * <p>If the node dies first, a stored grant is a pending run whose lock expires, so another node takes it over. Used
+ * <p>MySQL publishes no events, so it needs no retraction. A grant that it applies late is a pending run like any other.
+ * If the node dies first, a stored grant is a pending run whose lock expires, so another node takes it over. Used
  * from the job's context.
  */
 final class Claim {

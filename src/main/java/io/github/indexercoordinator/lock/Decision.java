@@ -180,7 +180,7 @@ public final class Decision {
         long received = locks.clock() - micros(locks.readAt().minus(trigger.receivedAt()));
         long fence = ledger.fence();
         if ((received <= fence && fence <= locks.clock()) || (running && !terms.queue())) {
-            return fence; // the last run will do
+            return fence; // The last run started after the trigger, or covers it under whenBusy: skip.
         }
         // The arrival time is rounded up, and a fencing token in the future would cover triggers during its run.
         return nextRunAfter(Math.min(received, locks.clock()), ledger);

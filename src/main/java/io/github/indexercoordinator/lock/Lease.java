@@ -29,7 +29,7 @@ public final class Lease {
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final int SCATTER_US = 5_000;
 
-    private final LockTerms contest;
+    private final LockTerms lockTerms;
     private final Grant grant;
     private final LockStores stores;
     private final Memory memory;
@@ -96,7 +96,7 @@ public final class Lease {
 
     /** Nothing happens before {@link #start}. */
     public Lease(
-            LockTerms contest,
+            LockTerms lockTerms,
             Grant grant,
             LockStores stores,
             Memory memory,
@@ -104,7 +104,7 @@ public final class Lease {
             BootClock clock,
             RandomGenerator random,
             Listener listener) {
-        this.contest = contest;
+        this.lockTerms = lockTerms;
         this.grant = grant;
         this.stores = stores;
         this.memory = memory;
@@ -145,7 +145,7 @@ public final class Lease {
 
     /** Begins to renew. */
     public void start() {
-        parts.forEach(part -> renewIn(part, part.end == null ? RETRY : contest.heartbeat()));
+        parts.forEach(part -> renewIn(part, part.end == null ? RETRY : lockTerms.heartbeat()));
         watch();
     }
 
@@ -171,7 +171,7 @@ public final class Lease {
         Duration sent = clock.now();
         Copy base = baseForWrite(part);
         Ledger next = base.ledger().join(known);
-        Write write = Write.hold(contest.names(), base, next, grant.run().token(), contest.ttl(), Optional.empty());
+        Write write = Write.hold(lockTerms.names(), base, next, grant.run().token(), lockTerms.ttl(), Optional.empty());
         Runnable answered = listener.renewing(part.store.name());
         part.store.write(write).onComplete(answer -> {
             answered.run();
@@ -192,9 +192,9 @@ public final class Lease {
         if (answer.failed()) {
             renewIn(part, RETRY);
         } else if (answer.result().applied()) {
-            part.end = sent.plus(contest.lease());
+            part.end = sent.plus(lockTerms.lease());
             learn(part, written);
-            renewIn(part, contest.heartbeat());
+            renewIn(part, lockTerms.heartbeat());
             watch();
             listener.renewed(until());
         } else {
@@ -242,7 +242,7 @@ public final class Lease {
         if (deadline != null) {
             deadline.cancel();
         }
-        deadline = timers.after(until().minus(contest.stopTime()).minus(clock.now()), () -> {
+        deadline = timers.after(until().minus(lockTerms.stopTime()).minus(clock.now()), () -> {
             loseIfDue();
             if (!lost && !over) {
                 watch(); // the clock reads in steps coarser than the timer
@@ -252,7 +252,7 @@ public final class Lease {
 
     private void loseIfDue() {
         Duration now = clock.now();
-        if (!lost && !over && now.compareTo(until().minus(contest.stopTime())) >= 0) {
+        if (!lost && !over && now.compareTo(until().minus(lockTerms.stopTime())) >= 0) {
             boolean silent = now.compareTo(until()) < 0 && parts.stream().anyMatch(part -> part.asking || part.silent);
             lose(silent ? Loss.STORES_SILENT : Loss.EXPIRED);
         }
@@ -275,7 +275,7 @@ public final class Lease {
      */
     public Future<Boolean> release(UnaryOperator<Ledger> end, Announcement released) {
         stop();
-        Release release = new Release(end, until().plus(contest.ttl()));
+        Release release = new Release(end, until().plus(lockTerms.ttl()));
         Set<LockStore> told = new HashSet<>();
         Future<?> asked = Future.succeededFuture();
         for (Part part : parts) {
@@ -294,7 +294,7 @@ public final class Lease {
     public void letRunOut() {
         stop();
         timers.after(until().minus(clock.now()), () -> {
-            var unused = stores.handOver(contest.names());
+            var unused = stores.handOver(lockTerms.names());
         });
     }
 
@@ -329,7 +329,7 @@ public final class Lease {
             Copy base = baseForWrite(part);
             Ledger next = end.apply(base.ledger().join(memory.ledger()));
             memory.learn(next); // first, for the run is over even if no store ever hears of it
-            Write write = Write.free(contest.names(), base, next, grant.run().token(), event);
+            Write write = Write.free(lockTerms.names(), base, next, grant.run().token(), event);
             return part.store.write(write).transform(answer -> {
                 if (answer.failed()) {
                     again(part, event);

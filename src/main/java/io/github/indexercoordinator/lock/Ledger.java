@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param wanted a completed run with this fence or a larger one is owed
  * @param settled the largest fence of a completed run: one that succeeded, failed or timed out
  * @param next the trigger that raised {@code wanted} last; for people
- * @param ids for each of the last trigger ids, by its {@linkplain Ask#key key}, the fence that was wanted for it
+ * @param ids for each of the last trigger ids, by its {@linkplain TriggerRequest#key key}, the fence that was wanted for it
  * @param fields the values of each {@link LedgerField}, by name
  */
 public record Ledger(

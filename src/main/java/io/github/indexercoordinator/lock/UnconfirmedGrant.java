@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A grant that was sent to the stores but has not led to a run. A store may have applied it and published {@code
+ * A grant that was sent to Redis but has not led to a run. A store may have applied it and published {@code
  * lock-won} although the reply was lost, or may still do so. If the run does not start, every such store must receive
  * a retraction. Used from the job's context.
  */
 final class UnconfirmedGrant {
-    private final LockTerms contest;
+    private final LockTerms lockTerms;
     private final LastRun run;
     private final LastRun preceding;
     private final Timers timers;
@@ -24,8 +24,8 @@ final class UnconfirmedGrant {
 
     private boolean retracting;
 
-    UnconfirmedGrant(LockTerms contest, LastRun run, LastRun preceding, Timers timers) {
-        this.contest = contest;
+    UnconfirmedGrant(LockTerms lockTerms, LastRun run, LastRun preceding, Timers timers) {
+        this.lockTerms = lockTerms;
         this.run = run;
         this.preceding = preceding;
         this.timers = timers;
@@ -55,8 +55,8 @@ final class UnconfirmedGrant {
                 copy.text().equals(pending.get(store)) || ledger.last().token().equals(run.token());
         Ledger next = affected ? ledger.ended(run.neverBegan(preceding, clock / 1000), false) : ledger;
         Optional<Announcement> event =
-                store.announces() ? Optional.of(contest.announcer().neverBegan(run)) : Optional.empty();
-        return Write.free(contest.names(), copy, next, run.token(), event);
+                store.announces() ? Optional.of(lockTerms.announcer().neverBegan(run)) : Optional.empty();
+        return Write.free(lockTerms.names(), copy, next, run.token(), event);
     }
 
     /** Keeps sending the retraction to the stores that have not applied it, once per heartbeat. */
@@ -66,8 +66,8 @@ final class UnconfirmedGrant {
 
     private void retractLater(LockStore store) {
         timers.after(
-                contest.heartbeat(),
-                () -> store.look(contest.names())
+                lockTerms.heartbeat(),
+                () -> store.look(lockTerms.names())
                         .compose(view -> store.write(lateRetraction(store, view)))
                         .onComplete(written -> {
                             if (written.failed() || !written.result().applied()) {

@@ -64,7 +64,7 @@ public record Format1Job(long counter, Run run, long pendingFence, Request pendi
      * The same state as a ledger.
      *
      * @param clock the store's time, in microseconds since 1970
-     * @param usedIds when the run for each trigger id completed, in microseconds, by {@link Ask#key}
+     * @param usedIds when the run for each trigger id completed, in microseconds, by {@link TriggerRequest#key}
      */
     Ledger toLedger(long clock, Map<String, Long> usedIds) {
         // New fencing tokens follow the clock, so the counter matters only where it is ahead.

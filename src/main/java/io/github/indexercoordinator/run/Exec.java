@@ -44,7 +44,7 @@ public final class Exec implements Lease.Listener {
     private final InstantSource wallClock;
     private final Workload workload;
     private final RunEvents events;
-    private final LockTerms contest;
+    private final LockTerms lockTerms;
     private final LockWaiter waiter;
     private final Race race;
     private final Promise<Result> result = Promise.promise();
@@ -112,7 +112,7 @@ public final class Exec implements Lease.Listener {
         List<String> locks = order.target().locks();
         LockTarget.LeaseTerms terms = order.target().terms();
         events = new RunEvents(locks, terms.ttl(), new EventJson(order.info().node()), wallClock);
-        contest = new LockTerms(
+        lockTerms = new LockTerms(
                 locks,
                 terms.ttl(),
                 terms.heartbeat(),
@@ -123,7 +123,7 @@ public final class Exec implements Lease.Listener {
         Race.Rule rule = (ledger, asks, sight, token) -> order.resumes()
                 ? Decision.resume(ledger, sight, token)
                 : waiter.decide(ledger, sight, order.info().startedAt(sight.clock() / 1000), token);
-        race = new Race(contest, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
+        race = new Race(lockTerms, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
     }
 
     /**
@@ -253,7 +253,7 @@ public final class Exec implements Lease.Listener {
     private void begin(Grant grant) {
         LastRun run = grant.run();
         LeasedWork leased =
-                new LeasedWork(contest, grant, memory, order.target().terms().killGrace(), host, this);
+                new LeasedWork(lockTerms, grant, memory, order.target().terms().killGrace(), host, this);
         work = leased;
         leased.startRenewing();
         if (cancelled) {

@@ -29,7 +29,7 @@ public final class IndexerVerticle extends VerticleBase {
     private final IndexerSettings settings;
     private final RunResources resources;
     private final Supplier<Duration> stopWait;
-    private @Nullable JobWorker indexer;
+    private @Nullable JobWorker worker;
 
     /** @param stopWait how long a running command may go on when the node stops */
     public IndexerVerticle(IndexerSettings settings, RunResources resources, Supplier<Duration> stopWait) {
@@ -66,7 +66,7 @@ public final class IndexerVerticle extends VerticleBase {
     public Future<?> start() {
         JobWorker made = new JobWorker(
                 settings, resources, new VertxTimers(vertx), task -> context.runOnContext(hop -> task.run()));
-        indexer = made;
+        worker = made;
         EventBus bus = vertx.eventBus();
         bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> triggered(made, message));
         bus.localConsumer(statusAddress(settings.id()), question -> question.reply(made.status()));
@@ -81,7 +81,7 @@ public final class IndexerVerticle extends VerticleBase {
     public Future<Void> reconfigure(IndexerSettings next) {
         Promise<Void> done = Promise.promise();
         context.runOnContext(hop -> {
-            Objects.requireNonNull(indexer).reconfigure(next);
+            Objects.requireNonNull(worker).reconfigure(next);
             done.complete();
         });
         return done.future();
@@ -90,7 +90,7 @@ public final class IndexerVerticle extends VerticleBase {
     /** Completes when the verticle can be undeployed without interrupting a run. May be called from any thread. */
     public Future<Void> retire() {
         Promise<Void> done = Promise.promise();
-        context.runOnContext(hop -> Objects.requireNonNull(indexer).retire().onComplete(done));
+        context.runOnContext(hop -> Objects.requireNonNull(worker).retire().onComplete(done));
         return done.future();
     }
 
@@ -98,12 +98,12 @@ public final class IndexerVerticle extends VerticleBase {
     public Future<Void> drain() {
         Promise<Void> done = Promise.promise();
         context.runOnContext(
-                hop -> withinStopWait(Objects.requireNonNull(indexer).drain()).onComplete(done));
+                hop -> withinStopWait(Objects.requireNonNull(worker).drain()).onComplete(done));
         return done.future();
     }
 
-    private static void triggered(JobWorker indexer, Message<JsonObject> message) {
-        indexer.trigger(Trigger.of(message.body()), decision -> {
+    private static void triggered(JobWorker worker, Message<JsonObject> message) {
+        worker.trigger(Trigger.of(message.body()), decision -> {
             if (message.replyAddress() != null) {
                 message.reply(decision);
             }
@@ -113,7 +113,7 @@ public final class IndexerVerticle extends VerticleBase {
     /** Completes once nothing runs here and everything is released. */
     @Override
     public Future<?> stop() {
-        return indexer == null ? Future.succeededFuture() : withinStopWait(indexer.stop());
+        return worker == null ? Future.succeededFuture() : withinStopWait(worker.stop());
     }
 
     private Future<Void> withinStopWait(Future<Void> runEnded) {
@@ -127,7 +127,7 @@ public final class IndexerVerticle extends VerticleBase {
             }
             vertx.setTimer(
                     Math.max(1, limit.toMillis()),
-                    waited -> Objects.requireNonNull(indexer).interrupt());
+                    waited -> Objects.requireNonNull(worker).interrupt());
         }
         return runEnded;
     }

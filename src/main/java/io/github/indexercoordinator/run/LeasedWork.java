@@ -39,7 +39,7 @@ final class LeasedWork implements Lease.Listener {
     /** A stop is more urgent, because the lease may be lost. */
     private static final Duration SCAN_PATIENCE_BEFORE_STOP = Duration.ofMillis(500);
 
-    private final LockTerms contest;
+    private final LockTerms lockTerms;
     private final String runId;
     private final Duration killGrace;
     private final WorkHost host;
@@ -58,13 +58,14 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /** @param owner is notified of renewals and of the loss of the lease */
-    LeasedWork(LockTerms contest, Grant grant, Memory memory, Duration killGrace, WorkHost host, Lease.Listener owner) {
-        this.contest = contest;
+    LeasedWork(
+            LockTerms lockTerms, Grant grant, Memory memory, Duration killGrace, WorkHost host, Lease.Listener owner) {
+        this.lockTerms = lockTerms;
         this.killGrace = killGrace;
         this.host = host;
         this.owner = owner;
         runId = OwnerToken.runId(grant.run().token());
-        lease = new Lease(contest, grant, host.stores(), memory, host.timers(), host.clock(), host.random(), this);
+        lease = new Lease(lockTerms, grant, host.stores(), memory, host.timers(), host.clock(), host.random(), this);
         connections = new RunConnections(host.database(), host.timers());
     }
 
@@ -125,7 +126,7 @@ final class LeasedWork implements Lease.Listener {
     private void exited(Ending ending) {
         killedChildren |= ending.killedChildren();
         mayHaveLeftStatements |= !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNALS;
-        if (!ending.byItself() && !stopping && remaining().compareTo(contest.stopTime()) <= 0) {
+        if (!ending.byItself() && !stopping && remaining().compareTo(lockTerms.stopTime()) <= 0) {
             lost(Lease.Loss.EXPIRED); // this process was paused, so the guard noticed first
         }
     }
@@ -197,6 +198,6 @@ final class LeasedWork implements Lease.Listener {
     }
 
     private LoggingEventBuilder describe(LoggingEventBuilder event) {
-        return event.addKeyValue("indexer", contest.names().get(0)).addKeyValue("run", runId);
+        return event.addKeyValue("indexer", lockTerms.names().get(0)).addKeyValue("run", runId);
     }
 }

@@ -70,7 +70,7 @@ final class Run implements Lease.Listener {
     Run(
             RunStart start,
             Grant grant,
-            LockTerms contest,
+            LockTerms lockTerms,
             Memory memory,
             IndexerSettings settings,
             RunResources resources,
@@ -85,7 +85,7 @@ final class Run implements Lease.Listener {
         this.timers = timers;
         host = new WorkHost(
                 resources.stores(), resources.database(), timers, resources.clock(), resources.random(), context);
-        work = new LeasedWork(contest, grant, memory, settings.killGrace(), host, this);
+        work = new LeasedWork(lockTerms, grant, memory, settings.killGrace(), host, this);
         plan = resources.plans().of(start, settings);
         tail = new OutputTail(resources.outputTail());
         kept = resources.outputs().begin(start.id());
