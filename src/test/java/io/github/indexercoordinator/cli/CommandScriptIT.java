@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ final class CommandScriptIT {
         cache = Files.createDirectory(directory.resolve("cache"));
     }
 
+    @Tag("quiet") // The launcher builds the archive at a low priority, so parallel tests can starve it.
     @Test
     void anArchiveIsMadeAtFirstUseAndNeverInTheWay() throws Exception {
         CommandScript script = new CommandScript(directory, cache);
@@ -58,6 +60,7 @@ final class CommandScriptIT {
         assertTrue(answer.out().startsWith("indexer-coordinator "), answer.out());
     }
 
+    @Tag("quiet") // The launcher builds the archive at a low priority, so parallel tests can starve it.
     @Test
     void manyFirstCallsMakeOne() throws Exception {
         CommandScript script = new CommandScript(directory, cache);
