@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Indexers of a group never run at the same time; a trigger that finds only its group busy waits for its turn. */
@@ -38,6 +39,7 @@ final class GroupIT {
         redis.close();
     }
 
+    @Tag("quiet") // Fifty nodes saturate the CPU, and a reply that misses the command timeout causes a takeover.
     @Test
     void everyTriggerIsRunOnceAndOneAtATime() throws Exception {
         fleet.working(GroupIT::allButTheFirst);
