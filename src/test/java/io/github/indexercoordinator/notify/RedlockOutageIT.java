@@ -30,20 +30,25 @@ final class RedlockOutageIT {
                     indexers: { report: { command: ['true'], directory: . } }
                     """.formatted(first.uri(), second.uri(), third.uri());
             answer(EmbeddedNode.start(vertx, Files.writeString(folder.resolve("coordinator.yaml"), yaml)));
-            eventually("both servers are reported", () -> sink.requests("/hook").size() >= 2);
+            expectMessages(sink, 0, "opened redis-2", "opened redis-3");
 
+            // With a majority, the elected sender reports the remaining server as a problem of the fleet.
             second.start();
-            third.start();
-            eventually("both are resolved", () -> sink.requests("/hook").size() >= 4);
+            expectMessages(sink, 2, "resolved redis-2", "opened redis-3");
 
-            assertThat(sink.requests("/hook"))
-                    .map(NotificationSink.Request::body)
-                    .map(body -> body.getString("status") + " "
-                            + body.getJsonObject("problem").getString("subject"))
-                    .containsExactlyInAnyOrder(
-                            "opened redis-2", "opened redis-3", "resolved redis-2", "resolved redis-3");
+            third.start();
+            expectMessages(sink, 4, "resolved redis-3", "resolved redis-3");
         } finally {
             answer(vertx.close());
         }
+    }
+
+    private static void expectMessages(NotificationSink sink, int earlier, String... expected) throws Exception {
+        eventually("the messages arrive", () -> sink.requests("/hook").size() >= earlier + expected.length);
+        assertThat(sink.requests("/hook").stream().skip(earlier))
+                .map(NotificationSink.Request::body)
+                .map(body -> body.getString("status") + " "
+                        + body.getJsonObject("problem").getString("subject"))
+                .containsExactlyInAnyOrder(expected);
     }
 }
