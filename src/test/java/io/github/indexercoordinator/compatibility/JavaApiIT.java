@@ -76,9 +76,12 @@ final class JavaApiIT {
                 .compare(new JApiCmpArchive(older.toFile(), "older"), new JApiCmpArchive(newer.toFile(), "newer"));
     }
 
-    private static String incompatibilities(List<JApiClass> compared) {
+    /** The methods of opaque types return internal types, which may move, so only their linkage is compared. */
+    private static String incompatibilities(List<JApiClass> compared) throws IOException {
+        List<String> opaque = opaqueTypes();
         List<JApiClass> broken = new ArrayList<>(compared);
-        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        broken.removeIf(type -> type.isBinaryCompatible()
+                && (type.isSourceCompatible() || opaque.contains(type.getFullyQualifiedName())));
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
         return broken.isEmpty() ? "" : new StdoutOutputGenerator(report, broken).generate();
