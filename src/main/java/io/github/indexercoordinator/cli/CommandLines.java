@@ -37,6 +37,7 @@ public final class CommandLines {
                 .addSubcommand(new ContentionCommand(root))
                 .addSubcommand(new PauseCommand(root))
                 .addSubcommand(new ResumeCommand(root))
+                .addSubcommand(new CancelCommand(root))
                 .addSubcommand(new ReleaseCommand(root))
                 .addSubcommand(new ForgetCommand(root))
                 .addSubcommand(new DoctorCommand(root))

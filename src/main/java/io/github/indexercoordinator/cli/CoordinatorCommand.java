@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "69:no lock store or no node is available",
             "70:internal error",
             "75:skipped: the lock is held or the job is paused",
-            "76:the lease was lost during the run",
+            "76:the lease was lost, or the run was cancelled",
             "78:invalid configuration",
             "124:--wait timed out"
         })

@@ -90,6 +90,9 @@ final class EventText {
         if (won.kind() == RunKind.HOLD) {
             return "locked through the local socket";
         }
+        if (!won.kind().countsAsResult()) {
+            return "locked by " + won.kind().description();
+        }
         return won.reason().equals("takeover")
                 ? "took over from " + won.previous().flatMap(Previous::node).orElse("another node")
                 : "started";
@@ -99,6 +102,7 @@ final class EventText {
         return switch (reason) {
             case HELD -> "waiting for the job's lock";
             case GROUP -> "waiting for its group";
+            case DEPLOYMENT -> "waiting for a deployment (exec --all)";
             case NODES -> "waiting for a node that may run it";
             case MAX_RUNS -> "waiting for a node below maxRuns";
             case DRAINING -> "waiting for a node that is not stopping";
@@ -126,9 +130,13 @@ final class EventText {
         return OwnerToken.revoked(token) ? "a revoked run" : token;
     }
 
-    /** A socket lock has no result: the node cannot tell whether the program finished or crashed. */
+    /** A socket lock has no result, and that of an exec of several jobs is not this job's. */
     static String outcome(Released end) {
-        return end.succeeded() && !end.run().kind().countsAsResult() ? "unlocked" : end.outcome();
+        RunKind kind = end.run().kind();
+        if (kind == RunKind.HOLD) {
+            return end.succeeded() ? "unlocked" : end.outcome();
+        }
+        return kind.countsAsResult() ? end.outcome() : kind.description() + " " + end.outcome();
     }
 
     private static String ended(Released end) {

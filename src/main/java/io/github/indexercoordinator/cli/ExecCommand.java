@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.RunInfo;
@@ -46,7 +47,9 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             description = "Jobs to lock, together with their groups. Takes all locks or none.")
     private List<String> indexers = List.of();
 
-    @Option(names = "--all", description = "Lock every configured job and group.")
+    @Option(
+            names = "--all",
+            description = "Deploy: lock every job and group. With --wait, new runs are held back while it waits.")
     private boolean all;
 
     @Option(
@@ -117,14 +120,17 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         if (command.isEmpty()) {
             throw misused("Missing command: exec JOB... -- COMMAND...");
         }
-        LockTarget target = LockTarget.of(configuration, names(configuration));
+        List<String> names = names(configuration);
+        LockTarget target = all ? LockTarget.ofAll(configuration) : LockTarget.of(configuration, names);
+        RunKind kind = all ? RunKind.DEPLOYMENT : LockTarget.execKind(configuration, names);
         // A resume waits one TTL at most: by then the guard has killed the command.
         Duration patience = resumed == null ? patience() : target.terms().ttl();
         if (resumed == null && configuration.door().isPresent()) {
             Path socket = Path.of(configuration.door().get().socket());
-            patience = new RecoveryWait(socket, root.host().clock()).await(target.primary(), patience);
+            patience = new RecoveryWait(socket, root.host().clock())
+                    .await(target.named().get(0), patience);
         }
-        return new Exec.Order(target, patience, patience, RunInfo.exec(configuration.node()), resumed != null);
+        return new Exec.Order(target, patience, patience, RunInfo.exec(configuration.node(), kind), resumed != null);
     }
 
     private List<String> names(Configuration configuration) throws CommandFailure {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
@@ -44,6 +45,7 @@ final class ExecSession implements Exec.Workload {
     private final Consumer<String> alarms;
     private int signalled;
     private boolean lossReported;
+    private String lastWait = "";
 
     /**
      * One that has not begun.
@@ -68,7 +70,7 @@ final class ExecSession implements Exec.Workload {
         this.command = command;
         this.launcher = launcher;
         this.clock = clock;
-        this.messages = new ExecMessages(order.target().locks());
+        this.messages = new ExecMessages(order.target().named());
         this.hints = hints;
         this.alarms = alarms;
         servers = Servers.ofCommand(loop.vertx(), configuration, clock);
@@ -150,6 +152,15 @@ final class ExecSession implements Exec.Workload {
             return new RelayedExec(clock, loop).attach(run.token(), first, exec::signal);
         }
         return launcher.get().launch(order.target().command(run, command), first, line -> {});
+    }
+
+    @Override
+    public void waiting(List<Holder> holders) {
+        String line = HolderText.waitingFor(holders);
+        if (order.info().kind() == RunKind.DEPLOYMENT && !line.equals(lastWait)) {
+            lastWait = line;
+            hints.accept(line + "; new runs are held back");
+        }
     }
 
     @Override

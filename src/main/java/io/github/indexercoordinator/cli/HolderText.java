@@ -1,8 +1,12 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.OwnerToken;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Says to a person who holds a lock. */
 final class HolderText {
@@ -11,12 +15,24 @@ final class HolderText {
     /** {@code price is held by web2; its lease ends in 42 s unless it is renewed}. */
     static String line(Holder holder) {
         if (holder.revoked()) {
-            return holder.name() + " was revoked; it is free " + in(holder);
+            return lock(holder) + " was revoked; it is free " + in(holder);
         }
-        return holder.name() + " is held by " + who(holder) + "; "
+        return lock(holder) + " is held by " + who(holder) + "; "
                 + holder.left()
                         .map(left -> "its lease expires in " + EventText.seconds(left) + " unless it is renewed")
                         .orElse("the lock has no expiry, so its owner must delete it");
+    }
+
+    /** {@code waiting for price on web2, stock on web1}. Each owner is named once, with its first lock. */
+    static String waitingFor(List<Holder> holders) {
+        Map<String, String> byOwner = new LinkedHashMap<>();
+        holders.forEach(holder -> byOwner.putIfAbsent(
+                holder.owner(), lock(holder) + (holder.node().isPresent() ? " on " : ", held by ") + who(holder)));
+        return "waiting for " + String.join(", ", byOwner.values());
+    }
+
+    private static String lock(Holder holder) {
+        return holder.name().equals(Deployment.LOCK) ? "the deployment lock" : holder.name();
     }
 
     /** {@code ; its run 0123456789abcdef began 18 s ago}; nothing when it has no run. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
@@ -22,8 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "pause",
         description = {
             "Pauses jobs on all nodes, for one hour by default.",
-            "Running jobs continue, new triggers are skipped, and exec still works. Pending runs start"
-                    + " after the pause."
+            "Running jobs continue, and exec still works. Pending runs start after the pause. New triggers are skipped,"
+                    + " and the job is shown as missed-run until it runs."
         })
 final class PauseCommand extends Subcommand implements Callable<Integer> {
     /** Time spent in a connection's queue counts toward the command timeout, so the queue must stay short. */
@@ -45,6 +46,9 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, shown by status.")
     private String reason = "";
 
+    @Option(names = "--keep-longer", description = "Leave a job as it is if it is paused for longer already.")
+    private boolean keepLonger;
+
     PauseCommand(CoordinatorCommand root) {
         super(root);
     }
@@ -54,7 +58,11 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         Configuration configuration = root.configuration();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
         Pause.Order order = order(configuration);
-        change(this, configuration, names, (locks, name) -> locks.pause(name, order))
+        change(
+                        this,
+                        configuration,
+                        names,
+                        (locks, name) -> keepLonger ? locks.pauseAtLeast(name, order) : locks.pause(name, order))
                 .forEach(this::say);
         return ExitCode.DONE.value();
     }
@@ -98,6 +106,17 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
                 .filter(held -> !held.revoked())
                 .map(held -> "; the current run on " + HolderText.who(held) + " continues")
                 .orElse("");
-        say(paused.status().name() + ": paused for " + TimeText.of(length) + running);
+        Pause before = paused.status().ledger().pause();
+        Optional<String> longer = paused.status()
+                .pausedFor()
+                .filter(left -> left.compareTo(length) > 0)
+                .map(left -> before.by() + " for " + TimeText.atMost(left)
+                        + (before.reason().isEmpty() ? "" : " (" + before.reason() + ")"));
+        String result = before.equals(paused.ledger().pause())
+                ? "stays paused" + longer.map(pause -> " by " + pause).orElse("")
+                : "paused for " + TimeText.of(length)
+                        + longer.map(pause -> "; this replaces the pause by " + pause)
+                                .orElse("");
+        say(paused.status().name() + ": " + result + running);
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "release",
         description = {
             "Revokes a lock. The holder stops its run at its next heartbeat, and the run is not"
-                    + " repeated. The lock becomes free when its lease expires.",
+                    + " repeated. The lock becomes free when the holder's processes have exited, or when its lease expires.",
             "Without --force, only shows the holder. Exits with 75 without a change if the lock has a new"
                     + " holder by then."
         })
@@ -125,12 +125,11 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
     private static String done(Holder holder, boolean free) {
         if (!free) {
             return "revoked: " + HolderText.who(holder)
-                    + " stops the run at its next heartbeat, without a retry; " + holder.name() + " is free "
+                    + " stops the run without a retry; " + holder.name()
+                    + " is free when it has stopped, at the latest "
                     + HolderText.in(holder);
         }
         return "deleted: " + holder.name() + " is free"
-                + (holder.foreign() && holder.node().isEmpty()
-                        ? "; if that program is still running, the next run overlaps with it"
-                        : "");
+                + (holder.foreign() ? "; if that program is still running, the next run overlaps with it" : "");
     }
 }

@@ -1,21 +1,35 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockOperations.Changed;
+import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code resume}: ends a pause before its time. */
-@Command(name = "resume", description = "Resumes paused jobs. Pending runs start within half of lock.ttl.")
+@Command(
+        name = "resume",
+        description =
+                "Resumes paused jobs, and names those that missed a trigger. Pending runs start within half of lock.ttl.")
 final class ResumeCommand extends Subcommand implements Callable<Integer> {
     @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to resume.")
     private List<String> indexers = List.of();
 
     @Option(names = "--all", description = "Resume all jobs.")
     private boolean all;
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Resume only the jobs that were paused with this reason.")
+    private @Nullable String reason;
 
     ResumeCommand(CoordinatorCommand root) {
         super(root);
@@ -25,9 +39,25 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Configuration configuration = root.configuration();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
-        PauseCommand.change(this, configuration, names, LockOperations::resume)
-                .forEach(change -> say(change.status().name()
-                        + (change.status().pausedFor().isPresent() ? ": resumed" : ": was not paused")));
+        PauseCommand.change(this, configuration, names, this::resume).forEach(change -> say(describe(change)));
         return ExitCode.DONE.value();
+    }
+
+    private Future<Changed> resume(LockOperations locks, String job) {
+        return reason == null ? locks.resume(job) : locks.resume(job, reason);
+    }
+
+    private static String describe(Changed change) {
+        String job = change.status().name();
+        if (change.after().pausedFor().isPresent()) {
+            return job + ": stays paused by " + change.ledger().pause().by() + " for a different reason";
+        }
+        Instant now = Instant.ofEpochMilli(change.status().clock() / 1000);
+        return job
+                + (change.status().pausedFor().isPresent() ? ": resumed" : ": was not paused")
+                + DroppedTrigger.outstanding(change.ledger())
+                        .map(at -> "; it missed a trigger at " + EventText.clock(at, now)
+                                + ". To run it now: indexer-coordinator trigger " + job)
+                        .orElse("");
     }
 }

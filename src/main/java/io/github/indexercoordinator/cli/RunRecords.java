@@ -83,7 +83,7 @@ record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         RunInfo info = ledger.last().info();
         boolean completed = !info.outcome().isEmpty() && !RunOutcome.isCutShort(info.outcome());
         boolean retracted = info.kind() == RunKind.JOB && completed && ledger.fence() > ledger.settled();
-        return !ledger.last().token().isEmpty() && !retracted;
+        return !ledger.last().token().isEmpty() && !retracted && !info.neverStarted();
     }
 
     private static List<PublishedEvent> lastRun(LockStatus status) {

@@ -5,10 +5,12 @@ import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.rules.HealthRules;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
@@ -121,6 +123,7 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
                 reading.named().stream()
                         .map(job -> JobStatus.of(job, lock(job.id())))
                         .toList(),
+                SharedLocks.UNKNOWN,
                 Optional.empty(),
                 Optional.empty(),
                 List.of());
@@ -193,7 +196,7 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
         RunInfo info = new RunInfo(
                 EventText.of(event, "node"),
                 EventText.of(event, "triggerId"),
-                EventText.of(event, "source"),
+                RunKind.sourceIn(event),
                 Reason.TRIGGER,
                 1,
                 "",

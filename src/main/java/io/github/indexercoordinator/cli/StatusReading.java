@@ -22,7 +22,6 @@ import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +42,7 @@ record StatusReading(Configuration configuration, List<String> indexers) {
     /** Never fails: stores that are down appear as problems. */
     Future<FleetStatus> read(Servers servers) {
         return new FleetReader(configuration, FleetSide.sources(configuration, servers))
-                .read(withGroupMembers())
+                .read(namedFirst())
                 .compose(fleet -> {
                     List<JobStatus> shown = fleet.jobs().subList(0, named().size());
                     List<Problem> problems = HealthRules.evaluate(fleet).problems();
@@ -59,13 +58,11 @@ record StatusReading(Configuration configuration, List<String> indexers) {
                 .toList();
     }
 
-    /** The named jobs, followed by those that they may be waiting for. */
-    private List<IndexerSettings> withGroupMembers() {
-        Set<String> groups =
-                named().stream().flatMap(job -> job.groups().stream()).collect(Collectors.toSet());
-        Stream<IndexerSettings> members =
-                configuration.indexers().values().stream().filter(job -> !Collections.disjoint(groups, job.groups()));
-        return Stream.concat(named().stream(), members).distinct().toList();
+    /** The named jobs, followed by all others, any of which may be what they wait for. */
+    private List<IndexerSettings> namedFirst() {
+        return Stream.concat(named().stream(), configuration.indexers().values().stream())
+                .distinct()
+                .toList();
     }
 
     /** Whether to show the last lines of output, which would be too long for a list of all jobs. */

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.snapshot.Blockers;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.lock.Holder;
@@ -175,12 +176,14 @@ public record StatusText(Configuration configuration, boolean coloured) {
 
     private static String story(JobStatus job, FleetStatus fleet) {
         LockStatus lock = job.lock();
+        Optional<String> blocker = new Blockers(fleet.snapshot()).of(job);
+        boolean heldByOtherRun = lock.holder()
+                .filter(held -> held.run().isEmpty() && held.node().isPresent())
+                .isPresent();
         String waiting = lock.waiting()
                 .map(run -> waiting(run, fleet.at())
-                        + fleet.snapshot()
-                                .blockerOf(job)
-                                .map(other -> ", behind " + other.name())
-                                .orElse(""))
+                        + blocker.map(other -> ", behind " + other).orElse(""))
+                .or(() -> blocker.filter(other -> heldByOtherRun).map(other -> "; locked by " + other))
                 .orElse("");
         String retry =
                 lock.holder().isEmpty() && Retry.outstanding(lock.ledger()).isPresent() ? "; a retry is pending" : "";
@@ -206,11 +209,13 @@ public record StatusText(Configuration configuration, boolean coloured) {
     private static String run(LockStatus lock, Instant now) {
         LastRun last = lock.ledger().last();
         RunInfo run = last.info();
-        if (last.fence() == 0) {
+        if (last.fence() == 0 || run.neverStarted()) {
             return "none known";
         }
-        if (run.kind() == RunKind.HOLD) {
-            return "locked by " + run.program() + " on " + run.node() + " " + ago(run.startedAt(), now) + " ago";
+        if (!run.kind().countsAsResult()) {
+            String holder =
+                    run.kind() == RunKind.HOLD ? run.program() : run.kind().description();
+            return "locked by " + holder + " on " + run.node() + " " + ago(run.startedAt(), now) + " ago";
         }
         String exec = run.kind() == RunKind.EXEC ? "exec " : "";
         if (!run.outcome().isEmpty()) {
@@ -221,7 +226,7 @@ public record StatusText(Configuration configuration, boolean coloured) {
                     + TimeText.of(Duration.ofMillis(Math.max(0, run.endedAt() - run.startedAt())));
         }
         String begun = exec + "started " + ago(run.startedAt(), now) + " ago";
-        return lock.holder().flatMap(Holder::node).isPresent()
+        return lock.holder().flatMap(Holder::run).isPresent()
                 ? begun
                 : begun + " on " + run.node()
                         + (lock.holders().isEmpty() ? ", current state unknown" : ", no result was recorded");

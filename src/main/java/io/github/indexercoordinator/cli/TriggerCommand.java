@@ -88,7 +88,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
                                     target,
                                     root.host().clock(),
                                     report)
-                            .run())
+                            .run(Optional.ofNullable(root.host().environment().get("INDEXER_LOCK_OWNER"))))
                     .value();
         }
     }

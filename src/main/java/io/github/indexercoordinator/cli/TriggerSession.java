@@ -3,11 +3,14 @@ package io.github.indexercoordinator.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -15,11 +18,13 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One call of {@code trigger}, from connecting to the exit code. Used on the command's event loop. */
 final class TriggerSession {
@@ -30,6 +35,12 @@ final class TriggerSession {
     private final NodeTarget node;
     private final TriggerReport report;
     private final TriggerTransport transport;
+    private final Timers timers;
+    private final BootClock clock;
+
+    /** For each job that cannot start before this process has exited, the lock that its caller holds. */
+    private final Map<String, String> heldByCaller = new HashMap<>();
+
     private final Map<String, TriggerWait> waits = new LinkedHashMap<>();
 
     TriggerSession(
@@ -44,19 +55,65 @@ final class TriggerSession {
         this.node = node;
         this.report = report;
         transport = new TriggerTransport(vertx, configuration, clock, request, node);
-        for (String job : request.indexers()) {
-            waits.put(
-                    job,
-                    new TriggerWait(job, request, new JobSource(job), new VertxTimers(vertx), clock, report::event));
-        }
+        timers = new VertxTimers(vertx);
+        this.clock = clock;
     }
 
-    /** Completes with the exit code. Fails with a {@link CommandFailure} if no node accepted one of the jobs. */
-    Future<ExitCode> run() {
-        return send().compose(sent -> Future.all(
+    /**
+     * Completes with the exit code. Fails with a {@link CommandFailure} if no node accepted one of the jobs.
+     *
+     * @param callerToken the owner token of the run or {@code exec} that this command is part of
+     */
+    Future<ExitCode> run(Optional<String> callerToken) {
+        return callerToken
+                .filter(token -> request.waits())
+                .map(this::findLocksOf)
+                .orElseGet(Future::succeededFuture)
+                .andThen(found -> request.indexers().forEach(this::prepareWait))
+                .compose(prepared -> send())
+                .compose(sent -> Future.all(
                         request.indexers().stream().map(this::verdict).toList()))
                 .compose(all -> exitCode(all.list()))
                 .eventually(transport::close);
+    }
+
+    /** Never fails. */
+    private Future<?> findLocksOf(String token) {
+        List<Future<?>> reads = new ArrayList<>();
+        for (String job : request.indexers()) {
+            IndexerSettings settings = requireNonNull(configuration.indexers().get(job));
+            Stream.concat(settings.lockNames().stream(), Stream.of(Deployment.LOCK))
+                    .forEach(lock -> reads.add(transport.status(lock).map(status -> {
+                        if (status.holder()
+                                .filter(holder -> holder.owner().equals(token))
+                                .isPresent()) {
+                            heldByCaller.merge(job, lock, (one, other) -> one.equals(Deployment.LOCK) ? other : one);
+                        }
+                        return null;
+                    })));
+        }
+        return Future.join(reads).otherwiseEmpty();
+    }
+
+    /** A job that the caller blocks is still triggered, so that it runs afterwards. */
+    private void prepareWait(String job) {
+        TriggerRequest own = heldByCaller.containsKey(job)
+                ? new TriggerRequest(request.indexers(), request.id(), Optional.empty())
+                : request;
+        waits.put(job, new TriggerWait(job, own, new JobSource(job), timers, clock, report::event));
+    }
+
+    private Verdict unlessBlockedByCaller(String job, Verdict verdict) {
+        String lock = heldByCaller.get(job);
+        if (lock == null || verdict.exitCode() != ExitCode.DONE) {
+            return verdict;
+        }
+        return Verdict.refusal(
+                ExitCode.HELD,
+                "--wait would never end, because this command runs inside the exec or run that holds "
+                        + (lock.equals(Deployment.LOCK) ? "all locks" : lock)
+                        + "; the trigger was sent, and a queued run starts after that has ended."
+                        + " Remove --wait, or move this command outside");
     }
 
     private Future<Void> send() {
@@ -90,15 +147,17 @@ final class TriggerSession {
 
     private Future<Verdict> verdict(String job) {
         TriggerWait wait = requireNonNull(waits.get(job));
-        return wait.verdict().compose(verdict -> {
-            Future<?> explained = wait.paused() && !report.silent()
-                    ? transport.status(job).onSuccess(report::paused)
-                    : Future.succeededFuture();
-            return explained.transform(done -> {
-                report.decided(job, verdict);
-                return Future.succeededFuture(verdict);
-            });
-        });
+        return wait.verdict()
+                .map(verdict -> unlessBlockedByCaller(job, verdict))
+                .compose(verdict -> {
+                    Future<?> explained = wait.paused() && !report.silent()
+                            ? transport.status(job).onSuccess(report::paused)
+                            : Future.succeededFuture();
+                    return explained.transform(done -> {
+                        report.decided(job, verdict);
+                        return Future.succeededFuture(verdict);
+                    });
+                });
     }
 
     /** The first non-zero code counts. Refusals become one line, in which jobs with the same cause are grouped. */

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param wanted the smallest fence of a run that answers the trigger; empty if the ledger does not know the trigger,
  *     or if it was read through a node
  * @param done whether such a run has completed
+ * @param cancelledBy the operator who cancelled the trigger, which also makes it done
  * @param retryPending whether the job's last failure is not final yet
  * @param lost whether the ledger has neither the trigger nor a pending run that would answer it
  */
@@ -32,6 +33,7 @@ record TriggerState(
         boolean locked,
         Optional<Long> wanted,
         boolean done,
+        Optional<String> cancelledBy,
         boolean retryPending,
         boolean lost) {
     /** @param remember how long the nodes treat a trigger id as used */
@@ -55,6 +57,7 @@ record TriggerState(
                 status.holder().isPresent(),
                 wanted,
                 wanted.isPresent() && status.done(triggerId),
+                wanted.flatMap(known -> status.cancelledBy(triggerId)),
                 retryPending,
                 wanted.isEmpty() && !ledger.owed());
     }
@@ -91,7 +94,7 @@ record TriggerState(
         boolean retryPending = Boolean.TRUE.equals(status.getValue("retryPending"));
         Optional<ObservedRun> last = Optional.ofNullable(status.getJsonObject("lastRun"))
                 .map(run -> {
-                    String source = EventText.of(run, "source");
+                    String source = RunKind.sourceIn(run);
                     String outcome = EventText.of(run, "outcome");
                     return new ObservedRun(
                             run.getLong("fence", 0L),
@@ -103,7 +106,14 @@ record TriggerState(
                 });
         boolean lost = last.isEmpty() && status.getValue("waiting") == null;
         return new TriggerState(
-                last, Optional.empty(), status.getBoolean("held"), Optional.empty(), done, retryPending, lost);
+                last,
+                Optional.empty(),
+                status.getBoolean("held"),
+                Optional.empty(),
+                done,
+                Optional.ofNullable(status.getString("cancelledBy")),
+                retryPending,
+                lost);
     }
 
     private static Stage stage(String outcome, boolean settled, boolean retryPending) {

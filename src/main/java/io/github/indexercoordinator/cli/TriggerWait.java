@@ -254,6 +254,10 @@ final class TriggerWait {
             evaluateUnconfirmed(state);
         } else if (!request.waits() || run.verdict().isPresent()) {
             evaluateAnswers();
+        } else if (state.flatMap(TriggerState::cancelledBy).isPresent()) {
+            decide(Verdict.result(
+                    ExitCode.LOCK_LOST,
+                    "cancelled by " + state.get().cancelledBy().get()));
         } else if (run.following()) {
             state.ifPresentOrElse(this::evaluateRun, () -> lastProgress = clock.now());
         } else if (answers.skip().isPresent()) {

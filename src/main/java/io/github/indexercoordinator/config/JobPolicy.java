@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param after the jobs whose success triggers this job; all exist, and they form no cycle
  * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
  * @param ping the URL of an external monitor, or {@link Secret#NONE}
+ * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
  */
 public record JobPolicy(
         Duration waitForChildren,
@@ -22,7 +23,8 @@ public record JobPolicy(
         List<String> after,
         NodeSelector nodes,
         Optional<Duration> expectEvery,
-        Secret ping) {
+        Secret ping,
+        Optional<Duration> hungAfter) {
     /** The policy of a job that sets none of these keys. */
     public static final JobPolicy DEFAULT = new JobPolicy(
             Duration.ofSeconds(5),
@@ -33,4 +35,17 @@ public record JobPolicy(
             NodeSelector.ALL,
             Optional.empty(),
             Secret.NONE);
+
+    /** A policy with the automatic {@code hungAfter}. */
+    public JobPolicy(
+            Duration waitForChildren,
+            OnInterrupt onInterrupt,
+            List<Duration> retries,
+            Duration catchUp,
+            List<String> after,
+            NodeSelector nodes,
+            Optional<Duration> expectEvery,
+            Secret ping) {
+        this(waitForChildren, onInterrupt, retries, catchUp, after, nodes, expectEvery, ping, Optional.empty());
+    }
 }

@@ -16,7 +16,8 @@ record JobPolicyReader(Values values) {
                 values.get(Schema.DEFAULT_AFTER),
                 new NodeSelector(values.get(Schema.DEFAULT_NODES)),
                 unlessZero(values.get(Schema.DEFAULT_EXPECT_EVERY)),
-                new Secret(values.get(Schema.DEFAULT_PING)));
+                new Secret(values.get(Schema.DEFAULT_PING)),
+                values.get(Schema.DEFAULT_HUNG_AFTER));
     }
 
     JobPolicy read(String id, JobPolicy defaults) {
@@ -31,7 +32,8 @@ record JobPolicyReader(Values values) {
                 new NodeSelector(values.of(id, Schema.NODES, defaults.nodes().patterns())),
                 unlessZero(values.of(
                         id, Schema.EXPECT_EVERY, defaults.expectEvery().orElse(Duration.ZERO))),
-                new Secret(values.of(id, Schema.PING, defaults.ping().value()).replace("{indexer}", id)));
+                new Secret(values.of(id, Schema.PING, defaults.ping().value()).replace("{indexer}", id)),
+                values.of(id, Schema.HUNG_AFTER, defaults.hungAfter()));
     }
 
     private static Optional<Duration> unlessZero(Duration duration) {

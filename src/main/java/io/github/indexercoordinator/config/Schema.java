@@ -157,6 +157,8 @@ final class Schema {
     static final Key<List<String>> DEFAULT_AFTER = sharedIfSet("defaults.after", groups(INDEXER_ID), List.of());
     static final Key<List<String>> DEFAULT_NODES = sharedIfSet("defaults.nodes", Types.listOf(NODE_GLOB), List.of());
     static final Key<Duration> DEFAULT_EXPECT_EVERY = sharedIfSet("defaults.expectEvery", duration(), Duration.ZERO);
+    static final Key<Optional<Duration>> DEFAULT_HUNG_AFTER =
+            sharedIfSet("defaults.hungAfter", Types.durationOrAutomatic(), Optional.empty());
     static final Key<String> DEFAULT_PING = own("defaults.ping", Types.httpUrl(secret()), "");
     static final Key<Map<String, String>> DEFAULT_ENVIRONMENT = own("defaults.env", variables(), Map.of());
 
@@ -178,6 +180,7 @@ final class Schema {
     static final Key<List<String>> AFTER = perIndexer(DEFAULT_AFTER);
     static final Key<List<String>> NODES = perIndexer(DEFAULT_NODES);
     static final Key<Duration> EXPECT_EVERY = perIndexer(DEFAULT_EXPECT_EVERY);
+    static final Key<Optional<Duration>> HUNG_AFTER = perIndexer(DEFAULT_HUNG_AFTER);
     static final Key<String> PING = perIndexer(DEFAULT_PING);
     static final Key<List<String>> GROUP = shared(ANY_INDEXER + ".group", groups(INDEXER_ID), List.of());
     static final Key<Map<String, String>> ENVIRONMENT = perIndexer(DEFAULT_ENVIRONMENT);

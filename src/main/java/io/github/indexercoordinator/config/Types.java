@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,6 +40,13 @@ final class Types {
 
     static ValueType<Duration> duration() {
         return ValueType.scalar(Durations::read, Durations::show);
+    }
+
+    /** A duration, or the word {@code auto}, which is read as empty. */
+    static ValueType<Optional<Duration>> durationOrAutomatic() {
+        return ValueType.scalar(
+                text -> text.equals("auto") ? Optional.empty() : Optional.of(Durations.read(text)),
+                value -> value.map(Durations::show).orElse("auto"));
     }
 
     static ValueType<Duration> durationFrom(Duration shortest) {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.door;
 
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.run.Exec;
@@ -36,6 +37,7 @@ final class Hold implements Exec.Workload, GuardedProcess {
     private String fence = "";
     private Duration until = Duration.ZERO;
     private boolean lost;
+    private boolean clientGone;
 
     /** @param client if it is known, the locks survive a node restart */
     Hold(List<String> names, Optional<ClientIdentity> client, HoldFiles files, Timers timers, BootClock clock) {
@@ -69,6 +71,17 @@ final class Hold implements Exec.Workload, GuardedProcess {
             exec.signal("TERM");
         }
         return result.transform(done -> Future.succeededFuture());
+    }
+
+    /** Like {@link #release}, for a client that has disconnected or died without unlocking. */
+    Future<Void> releaseWithoutResult() {
+        clientGone |= !ended.future().isComplete();
+        return release();
+    }
+
+    @Override
+    public boolean hasResult() {
+        return !clientGone;
     }
 
     List<String> names() {

@@ -119,6 +119,6 @@ final class OrphanedHolds {
 
     private void release(Orphan orphan) {
         orphans.remove(orphan);
-        orphan.hold.release().onSuccess(free -> lifelines.remove(orphan.client.lifeline()));
+        orphan.hold.releaseWithoutResult().onSuccess(free -> lifelines.remove(orphan.client.lifeline()));
     }
 }

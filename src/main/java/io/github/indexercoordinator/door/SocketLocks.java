@@ -83,7 +83,8 @@ final class SocketLocks {
         }
         ExecCall call = new ExecCall(target, new ExecMessages(names), resumed.isPresent(), guards, host.clock(), lines);
         Duration patience = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
-        Exec.Order order = new Exec.Order(target, patience, patience, RunInfo.exec(node()), resumed.isPresent());
+        RunInfo info = RunInfo.exec(node(), LockTarget.execKind(configuration.current(), names));
+        Exec.Order order = new Exec.Order(target, patience, patience, info, resumed.isPresent());
         Exec exec = create(order, () -> resumed.orElseGet(this::newToken), call);
         track(exec, call.take(exec));
         return call;

@@ -83,7 +83,7 @@ final class Visitor {
             call.left();
         }
         if (hold != null) {
-            hold.release().onFailure(never -> {});
+            hold.releaseWithoutResult().onFailure(never -> {});
         }
     }
 

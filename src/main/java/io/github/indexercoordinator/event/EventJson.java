@@ -129,7 +129,8 @@ public record EventJson(String node) {
                 .put("runId", run.runId())
                 .put("owner", run.owner())
                 .put("fence", run.fence())
-                .mergeIn(asked(run.triggerId(), run.source()))
+                .put("triggerId", run.triggerId().orElse(null))
+                .mergeIn(RunKind.toJson(run.source()))
                 .put("locks", new JsonArray(run.locks()))
                 .put("stores", new JsonArray(run.stores()));
     }

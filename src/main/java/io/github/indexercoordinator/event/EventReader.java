@@ -131,7 +131,7 @@ public final class EventReader {
                 text("owner"),
                 number("fence").orElse(0L),
                 optional("triggerId"),
-                text("source"),
+                RunKind.sourceIn(json),
                 texts("locks"),
                 texts("stores"));
     }

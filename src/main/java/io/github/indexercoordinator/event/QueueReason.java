@@ -8,6 +8,8 @@ public enum QueueReason {
     HELD,
     /** A run of its group, or those that asked before it. */
     GROUP,
+    /** The end of a deployment that holds back new runs. */
+    DEPLOYMENT,
     /** A node that the job's {@code nodes} setting allows. */
     NODES,
     /** A node with fewer than {@code maxRuns} runs. */

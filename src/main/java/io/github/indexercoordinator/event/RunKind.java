@@ -1,25 +1,48 @@
 package io.github.indexercoordinator.event;
 
+import io.vertx.core.json.JsonObject;
+import java.util.Locale;
+import java.util.stream.Stream;
+
 /**
- * The kind of work that a lock was taken for. Events and ledgers store it as a prefix of {@code source}, and this is
- * the only class that interprets that prefix.
+ * The kind of work that a lock was taken for. Ledgers store it as a prefix of {@code source}, and this is the only
+ * class that interprets that prefix. Public JSON has the source {@code exec} for all three kinds of exec, and tells
+ * them apart by {@code scope}.
  */
 public enum RunKind {
     /** A node runs the job's configured command. Only this kind answers a trigger. */
-    JOB,
-    /** {@code exec} runs a command of the caller's choice under the job's lock. */
-    EXEC,
+    JOB(""),
+    /** {@code exec} runs a command of the caller's choice under the locks of exactly one job. */
+    EXEC(""),
+    /** {@code exec} with several jobs or a group. */
+    MULTI_EXEC("several"),
+    /** {@code exec --all}. */
+    DEPLOYMENT("all"),
     /** A program holds the lock through the local socket. The result of its work is unknown. */
-    HOLD;
+    HOLD("");
 
     private static final String PREFIX = "exec";
 
+    private final String scope;
+
+    RunKind(String scope) {
+        this.scope = scope;
+    }
+
     /** The kind that a stored {@code source} denotes. */
     public static RunKind of(String source) {
-        if (source.equals(PREFIX)) {
-            return EXEC;
+        if (!source.equals(PREFIX) && !source.startsWith(PREFIX + " ")) {
+            return JOB;
         }
-        return source.startsWith(PREFIX + " ") ? HOLD : JOB;
+        return Stream.of(EXEC, MULTI_EXEC, DEPLOYMENT)
+                .filter(kind -> kind.source().equals(source))
+                .findFirst()
+                .orElse(HOLD);
+    }
+
+    /** The source to store for an exec. Earlier releases read one with a scope as a socket lock, which is no result. */
+    public String source() {
+        return scope.isEmpty() ? PREFIX : PREFIX + " (" + scope + " jobs)";
     }
 
     /** The source to store for a trigger. A value that would denote a different kind is prefixed with "trigger:". */
@@ -37,8 +60,40 @@ public enum RunKind {
         return of(source) == HOLD ? source.substring(PREFIX.length()).strip() : "";
     }
 
-    /** Whether the outcome counts for the job's health. An exec does, because a crontab may run the job that way. */
+    /** The public JSON fields of a stored source: {@code source}, and {@code scope} if it has one. */
+    public static JsonObject toJson(String source) {
+        String scope = of(source).scope;
+        return scope.isEmpty() ? JsonObject.of("source", source) : JsonObject.of("source", PREFIX, "scope", scope);
+    }
+
+    /** The stored source of an event or run in public JSON. */
+    public static String sourceIn(JsonObject json) {
+        String source = json.getValue("source") instanceof String text ? text : "";
+        return Stream.of(MULTI_EXEC, DEPLOYMENT)
+                .filter(kind -> source.equals(PREFIX) && kind.scope.equals(json.getValue("scope")))
+                .map(RunKind::source)
+                .findFirst()
+                .orElse(source);
+    }
+
+    /** Whether the outcome counts for the job's health. A crontab may run the job with an exec of that job alone. */
     public boolean countsAsResult() {
-        return this != HOLD;
+        return this == JOB || this == EXEC;
+    }
+
+    /** The name in JSON: {@code job}, {@code exec} or {@code hold}. */
+    public String label() {
+        return scope.isEmpty() ? name().toLowerCase(Locale.ROOT) : PREFIX;
+    }
+
+    /** The name for people, as in "held by exec --all". */
+    public String description() {
+        return switch (this) {
+            case JOB -> "a run";
+            case EXEC -> "exec";
+            case MULTI_EXEC -> "an exec of several jobs";
+            case DEPLOYMENT -> "exec --all";
+            case HOLD -> "a socket client";
+        };
     }
 }

@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.event;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,13 +19,10 @@ public record RunLengths(Optional<Duration> usual, Optional<Duration> tooLong) {
     /** Anybody may write to the history. */
     private static final Duration LONGEST = Duration.ofDays(365);
 
-    /**
-     * Those of past runs. How long failed ones took tells nothing: where no run has succeeded, one may take half of what it is allowed to.
-     *
-     * @param released events of their ends
-     * @param timeout after which a run is ended; zero: never
-     */
-    public static RunLengths of(Collection<JsonObject> released, Duration timeout) {
+    private static final Duration SHORTEST_AUTOMATIC_LIMIT = Duration.ofMinutes(15);
+
+    /** From the {@code released} events of a job's past runs. The duration of a failed run says nothing. */
+    public static RunLengths of(Collection<JsonObject> released, IndexerSettings job) {
         List<Released> successes = released.stream()
                 .flatMap(event -> EventReader.read(event, Released.class).stream())
                 .filter(Released::succeeded)
@@ -36,16 +35,22 @@ public record RunLengths(Optional<Duration> usual, Optional<Duration> tooLong) {
                 .map(Released::duration)
                 .filter(length -> length.compareTo(LONGEST) < 0)
                 .toList();
-        return ofDurations(lengths, timeout);
+        return ofDurations(lengths, job);
     }
 
     /** The same from the durations of successful runs. */
-    public static RunLengths ofDurations(List<Duration> durations, Duration timeout) {
+    public static RunLengths ofDurations(List<Duration> durations, IndexerSettings job) {
         List<Duration> lengths = durations.stream().sorted().toList();
         Optional<Duration> usual = lengths.isEmpty() ? Optional.empty() : Optional.of(lengths.get(lengths.size() / 2));
-        Optional<Duration> allowed = Optional.of(timeout.dividedBy(2)).filter(half -> !half.isZero());
-        return new RunLengths(
-                usual,
-                usual.map(length -> length.multipliedBy(2).plusMinutes(1)).or(() -> allowed));
+        Duration limit = job.policy().hungAfter().orElseGet(() -> automaticLimit(lengths, job.timeout()));
+        return new RunLengths(usual, Optional.of(limit).filter(set -> !set.isZero()));
+    }
+
+    /** Zero means never: a job without a timeout is meant to run for any length of time. */
+    private static Duration automaticLimit(List<Duration> successes, Duration timeout) {
+        if (timeout.isZero() || successes.isEmpty()) {
+            return timeout.dividedBy(2);
+        }
+        return Collections.max(List.of(Collections.max(successes).multipliedBy(2), SHORTEST_AUTOMATIC_LIMIT));
     }
 }

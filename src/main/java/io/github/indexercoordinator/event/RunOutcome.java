@@ -30,6 +30,11 @@ public enum RunOutcome {
         return LOCK_LOST.label().equals(label) || INTERRUPTED.label().equals(label);
     }
 
+    /** The outcome with this {@link #label}, which must be one of ours. */
+    public static RunOutcome of(String label) {
+        return valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
     /** The name in events and records, {@code timed-out}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
@@ -103,7 +104,7 @@ public final class LockJson {
                 .put("node", text(info.node()))
                 .put("fence", run.fence())
                 .put("triggerId", text(info.trigger()))
-                .put("source", info.source())
+                .mergeIn(RunKind.toJson(info.source()))
                 .put("attempt", info.attempt())
                 .put("startedAt", time(info.startedAt()))
                 .put("outcome", text(info.outcome()))

@@ -14,7 +14,7 @@ import java.time.Instant;
  * @param schedule a hash of the expression and its time zone; empty if catch-up is off
  * @param pauseNumber the job's last pause or resume at that time
  */
-record CatchUpBaseline(String schedule, int pauseNumber, Instant since) {
+record CatchUpBaseline(String schedule, long pauseNumber, Instant since) {
     static final CatchUpBaseline OFF = new CatchUpBaseline("", 0, Instant.EPOCH);
     static final LedgerField<CatchUpBaseline> FIELD =
             new LedgerField<>("catchUp", CatchUpBaseline::toJson, CatchUpBaseline::fromJson);
@@ -44,6 +44,6 @@ record CatchUpBaseline(String schedule, int pauseNumber, Instant since) {
 
     private static CatchUpBaseline fromJson(JsonObject json) {
         return new CatchUpBaseline(
-                json.getString("schedule", ""), json.getInteger("pause"), Instant.ofEpochMilli(json.getLong("since")));
+                json.getString("schedule", ""), json.getLong("pause"), Instant.ofEpochMilli(json.getLong("since")));
     }
 }

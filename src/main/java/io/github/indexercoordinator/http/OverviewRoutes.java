@@ -101,7 +101,7 @@ public final class OverviewRoutes implements HttpRoutes {
             List<JsonObject> events = past.getJsonArray("events").stream()
                     .map(JsonObject.class::cast)
                     .toList();
-            RunLengths lengths = RunLengths.of(events, indexer.timeout());
+            RunLengths lengths = RunLengths.of(events, indexer);
             all.add(settings(indexer)
                     .put("tooLongMs", lengths.tooLong().map(Duration::toMillis).orElse(null))
                     .put("usualMs", lengths.usual().map(Duration::toMillis).orElse(null))

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.UnfitException;
 import io.github.indexercoordinator.fleet.LockJson;
+import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.trigger.KnownIndexers;
@@ -16,6 +17,7 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.HttpException;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +67,14 @@ public record PauseRoutes(KnownIndexers indexers, LockOperations locks) implemen
     }
 
     private void answer(RoutingContext request, Future<LockOperations.Changed> change, String indexer) {
-        change.onSuccess(changed -> request.json(
-                        new JsonObject().put("indexer", indexer).put("paused", LockJson.pause(changed.after()))))
+        change.onSuccess(changed -> request.json(new JsonObject()
+                        .put("indexer", indexer)
+                        .put("paused", LockJson.pause(changed.after()))
+                        .put(
+                                "missedAt",
+                                DroppedTrigger.outstanding(changed.ledger())
+                                        .map(Instant::toString)
+                                        .orElse(null))))
                 .onFailure(failure -> request.fail(Problems.silent(failure)));
     }
 }

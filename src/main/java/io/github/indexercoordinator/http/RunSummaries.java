@@ -28,14 +28,14 @@ final class RunSummaries {
 
     private RunSummaries() {}
 
-    /** Both the events and the result are ordered newest first. */
+    /** Both the events and the result are ordered newest first. An exec of several jobs is no run of this one. */
     static JsonArray of(List<JsonObject> events) {
         Map<Object, JsonObject> runs = new LinkedHashMap<>();
         for (JsonObject json : events) {
             EventReader.read(json).ifPresent(published -> {
-                if (published.event() instanceof LockWon start) {
+                if (published.event() instanceof LockWon start && !json.containsKey("scope")) {
                     merge(runs, json, START_FIELDS).put("startedAt", start.at().toString());
-                } else if (published.event() instanceof Released end) {
+                } else if (published.event() instanceof Released end && !json.containsKey("scope")) {
                     merge(runs, json, END_FIELDS)
                             .put("endedAt", end.at().toString())
                             .getMap()

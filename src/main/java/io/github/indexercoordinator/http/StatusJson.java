@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -78,7 +77,7 @@ public final class StatusJson {
                         "lastRunKind",
                         job.lock().ledger().fence() == 0
                                 ? null
-                                : job.lastRun().kind().name().toLowerCase(Locale.ROOT))
+                                : job.lastRun().kind().label())
                 .put("stores", LockJson.byStore(job.lock()))
                 .put(
                         "renewedMsAgo",

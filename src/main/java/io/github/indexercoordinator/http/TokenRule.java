@@ -65,6 +65,7 @@ final class TokenRule implements HttpRoutes {
             challenge(request); // whoever can show that he knows the token asks again, and sees more
         }
         if (INTERVENING.contains(request.request().method())
+                || request.normalizedPath().startsWith(CancelRoutes.PATH)
                 || request.normalizedPath().startsWith(OUTPUTS)) {
             check(request);
         } else {

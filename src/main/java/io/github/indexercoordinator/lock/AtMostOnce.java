@@ -47,10 +47,11 @@ public final class AtMostOnce {
                 ledger.last(), ledger.wanted(), ledger.settled(), ledger.next(), ledger.pause(), ledger.ids(), fields);
     }
 
-    /** Counts an interrupted run as a failure at this time, in milliseconds since 1970. */
-    public static LastRun asFailure(LastRun ended, long at) {
+    /** Settles an interrupted run as a failure at this time, in milliseconds since 1970. Idempotent. */
+    public static Ledger abandon(Ledger ledger, LastRun ended, long at) {
         RunInfo info = ended.info().countedAsFailure(at, OwnerToken.runId(ended.token()));
-        return new LastRun(ended.fence(), ended.token(), 0, info.because(ERROR));
+        LastRun failed = new LastRun(ended.fence(), ended.token(), 0, info.because(ERROR));
+        return AbandonedRun.record(ledger, failed, at).ended(failed, /* completed= */ true);
     }
 
     /**
@@ -61,15 +62,15 @@ public final class AtMostOnce {
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
         return unsettledMark(ledger)
                 .filter(mark -> !locks.jobTaken() && !mark.value().equals(token))
-                .map(mark -> abandon(ledger, mark, locks.clock() / 1000));
+                .map(mark -> abandonMarked(ledger, mark, locks.clock() / 1000));
     }
 
-    private static Ledger abandon(Ledger ledger, Tagged<String> mark, long now) {
+    private static Ledger abandonMarked(Ledger ledger, Tagged<String> mark, long now) {
         RunInfo info = ledger.last().info();
         // The run may have completed during a store outage. The earliest possible end lets its late release win.
         LastRun ended = new LastRun(mark.fence(), mark.value(), 0, info)
                 .ended(LastRun.INTERRUPTED, "", Math.max(info.startedAt(), info.endedAt() + 1));
-        return ledger.ended(asFailure(ended, now), /* completed= */ true);
+        return abandon(ledger, ended, now);
     }
 
     private static Optional<Tagged<String>> unsettledMark(Ledger ledger) {

@@ -75,15 +75,18 @@ final class Attempt {
         if (copies.values().stream().anyMatch(Copy::newerFormat)) {
             return unavailable();
         }
-        Reading reading = race.ledgers().merge(views, copies, race.terms().names(), claim.token());
+        Reading reading = race.ledgers().merge(views, copies, race.terms(), claim.token());
         Obstacles obstacles = reading.obstacles();
+        if (obstacles.heldBack()) {
+            race.memory().stopPredicting();
+        }
         LockObservation locks = new LockObservation(
                 obstacles.indexerTaken() || ownRunActive.getAsBoolean(),
                 obstacles.groupTaken(),
                 reading.clock(),
                 readAt);
 
-        Answer answer = decide(reading, locks);
+        Answer answer = restoringLostState(decide(reading, locks), reading, locks);
         if (needsAnotherRead(answer, reading)) {
             return retry();
         }
@@ -121,6 +124,23 @@ final class Attempt {
                 poll.kind(), poll.ledger(), poll.mustBeStored(), Collections.nCopies(triggers.size(), Kind.COVERED));
     }
 
+    /**
+     * An idle job's poll writes back what the stores have lost and this node remembers, such as a failure, its retry or a
+     * pause. Otherwise only the job's next run would.
+     */
+    private Answer restoringLostState(Answer answer, Reading reading, LockObservation locks) {
+        if (!triggers.isEmpty() || locks.jobTaken() || !answer.idle()) {
+            return answer;
+        }
+        List<LockStore> intact = reading.copies().entrySet().stream()
+                .filter(copy -> !copy.getValue().ledger().isBehind(answer.ledger()))
+                .map(Map.Entry::getKey)
+                .toList();
+        return stores.enough(intact)
+                ? answer
+                : new Answer(answer.kind(), answer.ledger(), /* mustBeStored= */ true, answer.perTrigger());
+    }
+
     private boolean needsAnotherRead(Answer answer, Reading reading) {
         return switch (basis) {
             // A predicted clock is behind, so only a read can show that the last run covered a trigger.
@@ -139,7 +159,7 @@ final class Attempt {
      * another node, restores the ledger without that lock, and the next race would then grant it at once.
      */
     private static boolean reliesOnFreeLock(Answer answer, LockObservation locks) {
-        boolean leftToOthers = answer.mustBeStored() && !locks.jobTaken() && !locks.groupTaken();
+        boolean leftToOthers = answer.mustBeStored() && !locks.jobTaken() && (!locks.groupTaken() || answer.idle());
         return answer.granted() || answer.kind() == Kind.GIVEN_UP || leftToOthers;
     }
 
@@ -195,7 +215,7 @@ final class Attempt {
         Duration left = answer.kind() == Kind.PAUSED
                 ? Duration.ofMillis(pauseLeftMicros / 1000 + 1)
                 : reading.obstacles().left();
-        return done(new RaceOutcome.Refused(answer, reading.obstacles().holder(), left));
+        return done(new RaceOutcome.Refused(answer, reading.obstacles().holders(), left));
     }
 
     /** A token names one run only, so the published run is closed and the race continues with a new token. */

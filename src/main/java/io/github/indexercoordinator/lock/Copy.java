@@ -16,7 +16,7 @@ record Copy(String text, Ledger ledger, UnknownFields unknown, Optional<LedgerFa
     private static final Comparator<Ledger> PROGRESS = Comparator.comparingLong(Ledger::fence)
             .thenComparingLong(ledger -> ledger.last().info().endedAt())
             .thenComparingLong(Ledger::wanted)
-            .thenComparingInt(ledger -> ledger.pause().number());
+            .thenComparingLong(ledger -> ledger.pause().number());
 
     static Copy of(String text) {
         return text.isEmpty() ? NONE : LedgerText.read(text);

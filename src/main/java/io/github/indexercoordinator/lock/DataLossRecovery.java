@@ -79,16 +79,24 @@ final class DataLossRecovery {
     }
 
     /**
-     * Stores the triggers that a decision has queued, and nothing else. Restoring the last run as well would hide the
-     * loss from other nodes and end the wait. Never fails.
+     * Stores what a decision has recorded about its triggers, but not the last run. Restoring that as well would hide
+     * the loss from other nodes and end the wait. Never fails.
      */
     Future<WriteRound.Result> storeTriggers(Reading reading, Ledger decided, String token) {
+        Ledger withoutRun = new Ledger(
+                LastRun.NONE,
+                decided.wanted(),
+                decided.settled(),
+                decided.next(),
+                decided.pause(),
+                decided.ids(),
+                decided.fields());
         Set<LockStore> applied = new HashSet<>();
         List<Future<?>> writes = new ArrayList<>();
         for (LockStore store : stores.toWrite()) {
             Copy copy = reading.copies().get(store);
             if (copy != null) {
-                Ledger next = copy.ledger().knowing(decided.ids()).wanting(decided.wanted(), decided.next());
+                Ledger next = copy.ledger().join(withoutRun);
                 writes.add(store.write(Write.free(terms.names(), copy, next, token, Optional.empty()))
                         .map(reply -> reply.applied() && applied.add(store)));
             }

@@ -5,7 +5,7 @@ import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class Decision {
         WAITS,
         /** No run is pending, and a completed run has covered the trigger. */
         SETTLED,
-        /** The job is paused. A run that is already pending stays pending. */
+        /** The job is paused. A run that is already pending stays pending, and a new trigger is a {@link DroppedTrigger}. */
         PAUSED,
         /** The run is not repeated: it has died with too many nodes, or it may start {@link AtMostOnce}. */
         GIVEN_UP
@@ -67,6 +67,11 @@ public final class Decision {
         boolean granted() {
             return kind == Kind.GRANTED;
         }
+
+        /** Whether no run could start even if the locks were free. */
+        boolean idle() {
+            return kind == Kind.SETTLED || kind == Kind.PAUSED;
+        }
     }
 
     /**
@@ -94,10 +99,11 @@ public final class Decision {
     private static Answer decideTriggers(
             Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
         boolean running = locks.jobTaken() && unfinished(ledger);
-        boolean pending = ledger.wanted() > ledger.fence();
+        boolean pending = ledger.queued();
+        boolean newRequest = false;
         long need = ledger.wanted();
         List<Long> wants = new ArrayList<>();
-        Map<String, Long> ids = new HashMap<>();
+        Map<String, Long> ids = new LinkedHashMap<>();
         Ledger.Request newest = ledger.next();
         Optional<Ledger.Request> unsettled = Optional.empty();
         for (TriggerRequest trigger : triggers) {
@@ -112,22 +118,26 @@ public final class Decision {
             }
             newest = want > need && !pending ? trigger.request(locks.clock()) : newest;
             unsettled = want > ledger.settled() ? Optional.of(trigger.request(locks.clock())) : unsettled;
+            newRequest |= want > ledger.wanted() && trigger.followUp().isEmpty(); // A follow-up is sent again.
             need = Math.max(need, want);
             wants.add(want);
         }
-        Ledger informed = acceptFollowUps(ledger, triggers).knowing(ids);
+        Ledger informed = TriggerIds.add(acceptFollowUps(ledger, triggers), ids, locks.clock());
         Kind kind = kind(informed, need, running, locks, token);
         Ledger next =
                 switch (kind) {
-                    case SETTLED, PAUSED -> ledger;
+                    case SETTLED -> ledger;
+                    case PAUSED -> newRequest ? DroppedTrigger.record(ledger, locks.clock()) : ledger;
                     case COVERED, WAITS -> informed.wanting(need, newest);
                     case GIVEN_UP -> ledger.givenUp(locks.clock() / 1000);
-                    case GRANTED -> informed.begun(run(informed, unsettled, need, locks.clock(), terms, token));
+                    case GRANTED ->
+                        Interruptions.count(
+                                ledger, informed.begun(run(informed, unsettled, need, locks.clock(), terms, token)));
                 };
         return new Answer(
                 kind,
                 next,
-                kind != Kind.SETTLED && kind != Kind.PAUSED,
+                kind == Kind.PAUSED ? !next.equals(ledger) : kind != Kind.SETTLED,
                 wants.stream().map(want -> of(want, kind, ledger, running)).toList());
     }
 
@@ -147,7 +157,8 @@ public final class Decision {
         long fence = Math.max(locks.clock(), before.fence() + 1);
         LastRun run = new LastRun(
                 fence, token, before.last().tries(), info.after(before.last().info()));
-        return new Answer(Kind.GRANTED, before.held(run), true, List.of());
+        Ledger archived = info.kind() == RunKind.DEPLOYMENT ? Deployment.archiveLast(before) : before;
+        return new Answer(Kind.GRANTED, archived.held(run), true, List.of());
     }
 
     /** The rule for a program whose node was restarted: it keeps the locks unless somebody else has had them since. */
@@ -191,7 +202,7 @@ public final class Decision {
      * ledger is outdated, that run may have completed already.
      */
     private static long nextRunAfter(long time, Ledger ledger) {
-        return Math.max(time, Math.max(ledger.wanted(), ledger.fence() + 1));
+        return Math.max(time, Math.max(ledger.wanted(), Math.max(ledger.fence(), ledger.settled()) + 1));
     }
 
     /** What was wanted for a trigger that has come before. */

@@ -46,8 +46,8 @@ public record Holder(
         return OwnerToken.revoked(owner);
     }
 
-    /** Whether another program has it: no run of this indexer, and nobody whose lock was taken away. */
+    /** Whether an external program has it. An {@code exec} of several jobs is recorded in only one of their ledgers. */
     public boolean foreign() {
-        return run.isEmpty() && !revoked();
+        return node().isEmpty() && !revoked();
     }
 }

@@ -46,11 +46,18 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
         return new LastRun(fence, token, tries, info.ended(outcome, "", at, OwnerToken.runId(token)));
     }
 
+    /** The end of an {@code exec} that was cancelled between its grant and the start of its command. */
+    public LastRun neverStarted(long at) {
+        return new LastRun(
+                fence, token, tries, info.ended(INTERRUPTED, RunInfo.NEVER_STARTED, at, OwnerToken.runId(token)));
+    }
+
     /** This run did not happen: people are shown the one before it, if that has ended. */
     LastRun neverBegan(LastRun before, long at) {
         return before.info.endedAt() > 0
                 ? new LastRun(fence, token, 0, before.info)
-                : new LastRun(fence, token, 0, info.withAttempt(info.attempt() - 1)).ended(INTERRUPTED, "", at);
+                : new LastRun(fence, token, 0, info.withAttempt(info.attempt() - 1))
+                        .ended(INTERRUPTED, RunInfo.NEVER_STARTED, at);
     }
 
     LastRun givenUp(long at) {

@@ -87,6 +87,9 @@ public final class Lease {
         /** Whether the last answer did not come. */
         private boolean silent;
 
+        /** Whether the store keeps the locks for this run after a revocation, until its processes have exited. */
+        private boolean revoked;
+
         Part(LockStore store, Copy copy, @Nullable Duration end) {
             this.store = store;
             this.copy = copy;
@@ -213,12 +216,22 @@ public final class Lease {
         boolean gone = shown.locks().stream().anyMatch(lock -> lock.owner().isEmpty());
         boolean superseded =
                 copy.newerFormat() || copy.ledger().fence() > grant.run().fence();
+        noteRevocation(part, shown);
         if (other.isPresent() || (gone && superseded)) {
             lose(how(other, copy.ledger()));
         } else {
             learn(part, copy);
             renewIn(part, Duration.ofNanos(1000L * random.nextInt(SCATTER_US)));
         }
+    }
+
+    private void noteRevocation(Part part, View shown) {
+        part.revoked = shown.locks().stream().anyMatch(lock -> lock.owner().equals(revokedToken()));
+        memory.learn(Copy.of(shown.ledger()).ledger()); // A revoked run must not be recorded as abandoned.
+    }
+
+    private String revokedToken() {
+        return OwnerToken.REVOKED + grant.run().token();
     }
 
     private Loss how(Optional<String> other, Ledger shown) {
@@ -329,14 +342,18 @@ public final class Lease {
             Copy base = baseForWrite(part);
             Ledger next = end.apply(base.ledger().join(memory.ledger()));
             memory.learn(next); // first, for the run is over even if no store ever hears of it
-            Write write = Write.free(lockTerms.names(), base, next, grant.run().token(), event);
+            // Revoked locks are freed first, so that the nodes which the event wakes find them free.
+            Write write = part.revoked
+                    ? Write.free(lockTerms.names(), base, next, revokedToken(), Optional.empty())
+                    : Write.free(lockTerms.names(), base, next, grant.run().token(), event);
             return part.store.write(write).transform(answer -> {
                 if (answer.failed()) {
                     again(part, event);
                     return Future.succeededFuture(false);
                 }
-                if (!answer.result().applied()) {
+                if (!answer.result().applied() || part.revoked) {
                     part.copy = Copy.of(answer.result().ledger());
+                    noteRevocation(part, answer.result());
                     return in(part, event);
                 }
                 memory.shown(

@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.LedgerField.Stored;
 import io.github.indexercoordinator.lock.LedgerField.Tagged;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +31,6 @@ public record Ledger(
     /** Nothing is remembered. */
     public static final Ledger NONE = new Ledger(LastRun.NONE, 0, 0, Request.NONE, Pause.NONE, Map.of(), Map.of());
 
-    static final int MOST_IDS = 50;
-
     public Ledger {
         ids = Map.copyOf(ids);
         fields = Map.copyOf(fields);
@@ -50,6 +50,19 @@ public record Ledger(
     /** Whether somebody waits for a completed run. */
     public boolean owed() {
         return wanted > settled;
+    }
+
+    /** Whether a trigger waits for a run that has not started. An exec or socket lock may have come in between. */
+    public boolean queued() {
+        return owed() && (wanted > fence() || last.info().kind() != RunKind.JOB);
+    }
+
+    /** Since when the pending run has waited for anything other than the job's previous run. */
+    public Optional<Instant> waitingSince() {
+        return owed() && next.at() > 0
+                ? Optional.of(Instant.ofEpochMilli(
+                        Math.max(next.at(), RunStats.of(this).endedAt())))
+                : Optional.empty();
     }
 
     /** The largest fence ever given. */
@@ -80,6 +93,12 @@ public record Ledger(
         return new Ledger(last, wanted, settled, next, pause, ids, changed);
     }
 
+    /** Sets a field that belongs to no run, at a time in µs. The newest write wins. */
+    public <T> Ledger withNewest(LedgerField<T> field, long clock, T value) {
+        Stored current = fields.get(field.name());
+        return with(field, current == null ? clock : Math.max(clock, current.fence() + 1), value);
+    }
+
     /** Both copies' knowledge. */
     public Ledger join(Ledger other) {
         if (equals(other)) {
@@ -87,34 +106,41 @@ public record Ledger(
         }
         Map<String, Stored> newestFields = new HashMap<>(fields);
         other.fields.forEach((name, stored) -> newestFields.merge(name, stored, Stored::join));
+        Map<String, Long> allIds = new HashMap<>(ids);
+        other.ids.forEach((id, want) -> allIds.merge(id, want, Math::max));
         return new Ledger(
                 last.join(other.last),
                 Math.max(wanted, other.wanted),
                 Math.max(settled, other.settled),
                 wanted >= other.wanted ? next : other.next,
                 pause.join(other.pause),
-                join(ids, other.ids),
+                TriggerIds.newest(allIds, newestFields),
                 newestFields);
     }
 
-    private static Map<String, Long> join(Map<String, Long> some, Map<String, Long> more) {
-        if (more.isEmpty() || some.equals(more)) {
-            return some;
+    /** Whether this stored copy has lost a run, a result, a pause or a field that the other ledger knows. */
+    public boolean isBehind(Ledger known) {
+        if (known.fence() == 0 && known.wanted == 0 && known.pause.number() == 0) {
+            return false; // Without a run or a pause, an operator may have deleted the ledger on purpose.
         }
-        Map<String, Long> all = new HashMap<>(some);
-        more.forEach((id, want) -> all.merge(id, want, Math::max));
-        while (all.size() > MOST_IDS) {
-            all.remove(all.entrySet().stream()
-                    .min(Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
-                    .orElseThrow()
-                    .getKey());
-        }
-        return all;
+        return fence() < known.fence()
+                || (fence() == known.fence()
+                        && last.info().endedAt() == 0
+                        && known.last.info().endedAt() > 0)
+                || wanted < known.wanted
+                || settled < known.settled
+                || pause.number() < known.pause.number()
+                || known.fields.entrySet().stream()
+                        .anyMatch(field -> field.getValue().supersedes(fields.get(field.getKey())));
     }
 
-    /** More trigger ids are known. */
-    Ledger knowing(Map<String, Long> more) {
-        return new Ledger(last, wanted, settled, next, pause, join(ids, more), fields);
+    Ledger withIds(Map<String, Long> changed) {
+        return new Ledger(last, wanted, settled, next, pause, changed, fields);
+    }
+
+    /** Everything up to this fencing token counts as settled, although no run has completed. */
+    Ledger cancelledUpTo(long fence) {
+        return new Ledger(last, Math.max(wanted, fence), Math.max(settled, fence), next, pause, ids, fields);
     }
 
     /** A completed run with this fence or a larger one is owed. */
@@ -150,13 +176,15 @@ public record Ledger(
     }
 
     /**
-     * The last run was taken away by a person, and is owed no more; its holder finds a larger fence than its own.
+     * An operator has revoked the lock, and its holder finds a larger fence than its own. That settles a job run. An
+     * exec or socket lock answers no trigger, so what waited for it stays pending.
      *
      * @param at milliseconds since 1970
      */
     Ledger revoked(String by, long at) {
         LastRun gone = last.revoked(by, at);
-        return new Ledger(gone, wanted, gone.fence(), next, pause, ids, fields);
+        long done = last.info().kind() == RunKind.JOB ? Math.max(settled, gone.fence()) : settled;
+        return new Ledger(gone, wanted, done, next, pause, ids, fields);
     }
 
     /** The same under another pause. */

@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declares a typed value that a feature keeps in a job's {@link Ledger}, stored as {@code fields.NAME}.
@@ -25,6 +26,10 @@ public record LedgerField<T>(String name, Function<T, JsonObject> encoder, Funct
         private static final Comparator<Stored> ORDER = Comparator.comparingLong(Stored::fence)
                 .thenComparingLong(Stored::revision)
                 .thenComparing(Stored::json);
+
+        boolean supersedes(@Nullable Stored other) {
+            return other == null || fence > other.fence || (fence == other.fence && revision > other.revision);
+        }
 
         Stored join(Stored other) {
             return ORDER.compare(this, other) >= 0 ? this : other;

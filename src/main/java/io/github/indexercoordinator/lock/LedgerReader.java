@@ -51,7 +51,7 @@ final class LedgerReader {
     }
 
     /** @param token the caller's owner token, whose locks are no obstacle */
-    Reading merge(Map<LockStore, View> views, Map<LockStore, Copy> parsed, List<String> locks, String token) {
+    Reading merge(Map<LockStore, View> views, Map<LockStore, Copy> parsed, LockTerms terms, String token) {
         List<Copy> stored = List.copyOf(parsed.values());
         Ledger merged = memory.ledger();
         for (Copy copy : stored) {
@@ -60,6 +60,6 @@ final class LedgerReader {
         Map<LockStore, Copy> copies = new LinkedHashMap<>(parsed);
         copies.replaceAll((store, copy) -> copy.withUnknownFieldsOfNewest(stored));
         long clock = views.values().stream().mapToLong(View::clock).max().orElse(0);
-        return new Reading(copies, merged, Obstacles.in(views, copies, locks, token), clock);
+        return new Reading(copies, merged, Obstacles.in(views, copies, terms, token), clock);
     }
 }

@@ -139,7 +139,7 @@ final class LedgerText {
                 json.number("settled"),
                 new Request(next.text("trigger"), next.text("source"), next.number("at")),
                 new Pause(
-                        json.count("pause"),
+                        json.number("pause"),
                         json.number("pausedUntil"),
                         json.text("pausedBy"),
                         json.text("pauseReason"),

@@ -6,7 +6,7 @@ import java.time.Duration;
  * The state of a job's locks in all lock stores that responded to one read.
  *
  * @param jobTaken whether another owner holds the job's lock in any store, or this node's own run is not yet released
- * @param groupTaken whether another owner holds the lock of one of the job's groups
+ * @param groupTaken whether another owner holds the lock of one of the job's groups, or a lock that the job yields to
  * @param clock the latest of the stores' clocks, in µs since 1970
  * @param readAt when the read was sent, by the boot clock
  */

@@ -127,24 +127,44 @@ public record LockOperations(LockStores stores) {
     /** Has an indexer start nothing for a while, in place of the pause there was. What runs goes on. */
     public Future<Changed> pause(String indexer, Pause.Order order) {
         return change(
-                indexer,
-                status -> status.ledger().paused(status.ledger().pause().followedBy(order, status.clock())));
+                indexer, status -> replacePause(status, status.ledger().pause().followedBy(order, status.clock())));
+    }
+
+    /** Pauses a job, unless it is paused for longer already. */
+    public Future<Changed> pauseAtLeast(String indexer, Pause.Order order) {
+        return change(indexer, status -> {
+            Pause next = status.ledger().pause().followedBy(order, status.clock());
+            return status.ledger().pause().until() > next.until() ? status.ledger() : replacePause(status, next);
+        });
     }
 
     /** Ends a pause; {@link Changed#status()} tells whether there was one. */
     public Future<Changed> resume(String indexer) {
+        return change(indexer, LockOperations::resumed);
+    }
+
+    /** Ends a job's pause only if it has this reason. */
+    public Future<Changed> resume(String indexer, String reason) {
         return change(
-                indexer,
-                status -> status.ledger().paused(status.ledger().pause().ended(status.clock())));
+                indexer, status -> status.ledger().pause().reason().equals(reason) ? resumed(status) : status.ledger());
+    }
+
+    private static Ledger resumed(LockStatus status) {
+        return replacePause(status, status.ledger().pause().ended(status.clock()));
+    }
+
+    private static Ledger replacePause(LockStatus status, Pause next) {
+        return Suspensions.replacePause(status.ledger(), next, status.clock());
+    }
+
+    /** Drops a job's queued trigger and planned retry. A run in progress continues, but would not be repeated. */
+    public Future<Changed> dropPending(String indexer, String by) {
+        return change(indexer, status -> Cancellation.dropPending(status.ledger(), by));
     }
 
     /** Sets a ledger field that belongs to no run. The newest write wins. */
     public <T> Future<Changed> set(String indexer, LedgerField<T> field, T value) {
-        return change(indexer, status -> {
-            long previous =
-                    status.ledger().get(field).map(LedgerField.Tagged::fence).orElse(0L);
-            return status.ledger().with(field, Math.max(status.clock(), previous + 1), value);
-        });
+        return change(indexer, status -> status.ledger().withNewest(field, status.clock(), value));
     }
 
     private Future<Changed> change(String indexer, Function<LockStatus, Ledger> wish) {
@@ -191,7 +211,7 @@ public record LockOperations(LockStores stores) {
      *
      * @param names the indexer's lock, and those that are held with it
      * @param owner the holder that was seen
-     * @param now whether the locks are free at once; otherwise when the lease would have ended, so that the holder can end its work
+     * @param now whether the locks are free at once; otherwise when the holder has stopped its work, or its lease expires
      * @param by who wishes it, for people
      * @param told with it
      */

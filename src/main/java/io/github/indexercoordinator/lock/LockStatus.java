@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * How the lock of an indexer stands, as all stores that respond show it together. Immutable.
@@ -62,6 +63,16 @@ public record LockStatus(
         return new LockStatus(name, own, clock, holders, copies, silent);
     }
 
+    /** This status with a ledger that has more than the stores returned. */
+    public LockStatus withLedger(Ledger known) {
+        return new LockStatus(name, known, clock, holders, copies, silent);
+    }
+
+    /** Whether stores have responded, and none of their own copies of the ledger passes this test. */
+    public boolean isMissingInStores(Predicate<Ledger> test) {
+        return !copies.isEmpty() && copies.values().stream().map(Copy::ledger).noneMatch(test);
+    }
+
     /** Who has the lock, in the first store that shows anybody. */
     public Optional<Holder> holder() {
         return holders.values().stream().flatMap(Optional::stream).findFirst();
@@ -75,7 +86,7 @@ public record LockStatus(
 
     /** The trigger that waits for a run which has not begun yet. */
     public Optional<Ledger.Request> waiting() {
-        return ledger.wanted() > ledger.fence() && ledger.owed() ? Optional.of(ledger.next()) : Optional.empty();
+        return ledger.queued() ? Optional.of(ledger.next()) : Optional.empty();
     }
 
     /** Who has taken the lock away that still keeps others out; empty when nobody has. */
@@ -129,5 +140,16 @@ public record LockStatus(
     public boolean done(String triggerId) {
         Long want = ledger.ids().get(TriggerRequest.key(triggerId));
         return want != null && want <= ledger.settled();
+    }
+
+    /** Who cancelled the trigger with this id. It then counts as {@link #done} without a completed run. */
+    public Optional<String> cancelledBy(String triggerId) {
+        return Optional.ofNullable(ledger.ids().get(TriggerRequest.key(triggerId)))
+                .flatMap(want -> Cancellation.by(ledger, want));
+    }
+
+    /** The job's own run that holds the lock: a node's, or an {@code exec} of this job alone. */
+    public Optional<RunInfo> currentRun() {
+        return holder().flatMap(Holder::run).filter(RunInfo::countsAsResult);
     }
 }

@@ -3,16 +3,19 @@ package io.github.indexercoordinator.lock;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The locks that a run needs, and how they are held.
  *
  * @param names the job's own lock, which has the ledger, followed by the locks of its groups
+ * @param yieldsTo locks that are not taken, but keep a new run from starting while another owner has them
  * @param stopTime the longest time that killing the command takes. A lease with less time left is useless.
  * @param waitsForExternalLocks whether a trigger is queued, instead of skipped, while another program holds the lock
  */
 public record LockTerms(
         List<String> names,
+        List<String> yieldsTo,
         Duration ttl,
         Duration heartbeat,
         Duration stopTime,
@@ -20,6 +23,23 @@ public record LockTerms(
         Announcer announcer) {
     public LockTerms {
         names = List.copyOf(names);
+        yieldsTo = List.copyOf(yieldsTo);
+    }
+
+    /** Terms that yield to no other lock. */
+    public LockTerms(
+            List<String> names,
+            Duration ttl,
+            Duration heartbeat,
+            Duration stopTime,
+            boolean waitsForExternalLocks,
+            Announcer announcer) {
+        this(names, List.of(), ttl, heartbeat, stopTime, waitsForExternalLocks, announcer);
+    }
+
+    /** The locks that a race reads. */
+    List<String> observed() {
+        return Stream.concat(names.stream(), yieldsTo.stream()).toList();
     }
 
     /** Creates the events that Redis publishes atomically with a lock write. */

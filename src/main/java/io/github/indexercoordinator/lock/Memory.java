@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What this node remembers of one indexer: all that it was ever shown, joined. Used from the indexer's context. */
 public final class Memory {
-    /** Only a recent reply predicts the store's clock, because the two clocks may drift apart by 1%. */
+    /**
+     * Only a recent read supports a prediction: the two clocks may drift apart by 1%, and no write shows the locks that
+     * the job yields to.
+     */
     private static final Duration FRESH = Duration.ofSeconds(1);
     /**
      * How far a guess stays behind, in µs: one step of the boot clock plus the drift. A fencing token ahead of the
@@ -22,6 +25,9 @@ public final class Memory {
 
     private final Map<LockStore, Shown> answers = new HashMap<>();
     private Ledger ledger = Ledger.NONE;
+
+    /** When the last read was sent, by the boot clock; null if it showed that the job is held back. */
+    private @Nullable Duration readAt;
     /** When a store has last shown the newest run that we know, by the boot clock. */
     private Duration confirmed = Duration.ZERO;
 
@@ -66,6 +72,14 @@ public final class Memory {
         answers.put(store, new Shown(copy, clock, at));
     }
 
+    void startPredicting(Duration readSentAt) {
+        readAt = readSentAt;
+    }
+
+    void stopPredicting() {
+        readAt = null;
+    }
+
     /** Reads a ledger; most often the store has shown the same text before. */
     Copy read(LockStore store, String text) {
         @Nullable Shown last = answers.get(store);
@@ -78,7 +92,7 @@ public final class Memory {
      */
     Optional<View> guess(LockStore store, int locks, Duration now) {
         @Nullable Shown last = answers.get(store);
-        if (last == null || now.minus(last.at()).compareTo(FRESH) > 0) {
+        if (last == null || readAt == null || now.minus(readAt).compareTo(FRESH) > 0) {
             return Optional.empty();
         }
         LastRun run = last.copy().ledger().last();

@@ -3,65 +3,72 @@ package io.github.indexercoordinator.lock;
 import io.github.indexercoordinator.lock.LockStore.Lock;
 import io.github.indexercoordinator.lock.LockStore.View;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * The locks that are in the way of a run, in whatever store.
+ * The locks that keep a run from starting, in any store.
  *
- * @param indexerTaken whether somebody else has the indexer's own lock
- * @param groupTaken whether somebody else has a lock that is to be held with it
- * @param foreign whether another program has the indexer's own lock
- * @param holder the first of those in the way, the indexer's own before the others
- * @param left how long they stand at most if nobody renews them; of one without an end, when to look again
- * @param ours the stores in which an earlier attempt of ours has left a lock
+ * @param holders the other owners, those of the job's own lock first
+ * @param indexerTaken whether another owner has the job's own lock
+ * @param groupTaken whether another owner has any of the other locks
+ * @param heldBack whether one of those is a lock that the run only {@linkplain LockTerms#yieldsTo yields to}
+ * @param ours the stores in which an earlier attempt has left a lock
  */
 record Obstacles(
-        boolean indexerTaken,
-        boolean groupTaken,
-        boolean foreign,
-        Optional<Holder> holder,
-        Duration left,
-        Set<LockStore> ours) {
-    /** How soon a lock without an end is looked at again. */
+        List<Holder> holders, boolean indexerTaken, boolean groupTaken, boolean heldBack, Set<LockStore> ours) {
+    /** How soon a lock without an expiry is read again. */
     private static final Duration ENDLESS = Duration.ofSeconds(2);
 
-    static Obstacles in(Map<LockStore, View> views, Map<LockStore, Copy> copies, List<String> names, String token) {
-        boolean indexerTaken = false;
-        boolean groupTaken = false;
-        boolean foreign = false;
-        @Nullable Holder first = null;
-        Duration left = Duration.ZERO;
+    /** @param views of the {@linkplain LockTerms#observed observed} locks; the reply to a write has only those it takes */
+    static Obstacles in(Map<LockStore, View> views, Map<LockStore, Copy> copies, LockTerms terms, String token) {
+        List<String> names = terms.observed();
+        List<Holder> ofJob = new ArrayList<>();
+        List<Holder> ofOthers = new ArrayList<>();
+        boolean heldBack = false;
         Set<LockStore> ours = new HashSet<>();
         for (Map.Entry<LockStore, View> view : views.entrySet()) {
+            LockStore store = view.getKey();
             List<Lock> locks = view.getValue().locks();
             for (int i = 0; i < locks.size(); i++) {
                 Lock lock = locks.get(i);
                 if (lock.owner().equals(token)) {
-                    ours.add(view.getKey());
-                } else if (!lock.owner().isEmpty()) {
-                    Ledger ledger = i == 0
-                            ? copies.getOrDefault(view.getKey(), Copy.NONE).ledger()
-                            : Ledger.NONE;
-                    Holder holder = Holder.of(
-                            names.get(i),
-                            lock,
-                            view.getKey().name(),
-                            ledger,
-                            view.getValue().clock());
-                    first = first == null || (i == 0 && !indexerTaken) ? holder : first;
-                    indexerTaken |= i == 0;
-                    groupTaken |= i > 0;
-                    foreign |= i == 0 && holder.foreign();
-                    Duration stands = lock.left().orElse(ENDLESS);
-                    left = stands.compareTo(left) > 0 ? stands : left;
+                    ours.add(store);
+                } else if (!lock.owner().isEmpty() && !lock.owner().equals(Reservation.ownerFor(names.get(0)))) {
+                    Ledger ledger =
+                            i == 0 ? copies.getOrDefault(store, Copy.NONE).ledger() : Ledger.NONE;
+                    (i == 0 ? ofJob : ofOthers)
+                            .add(Holder.of(
+                                    names.get(i),
+                                    lock,
+                                    store.name(),
+                                    ledger,
+                                    view.getValue().clock()));
+                    heldBack |= i >= terms.names().size();
                 }
             }
         }
-        return new Obstacles(indexerTaken, groupTaken, foreign, Optional.ofNullable(first), left, ours);
+        List<Holder> all = Stream.concat(ofJob.stream(), ofOthers.stream()).toList();
+        return new Obstacles(all, !ofJob.isEmpty(), !ofOthers.isEmpty(), heldBack, ours);
+    }
+
+    /** Whether an external program has the job's own lock. */
+    boolean foreign() {
+        return indexerTaken
+                && holders.stream()
+                        .anyMatch(holder -> holder.name().equals(holders.get(0).name()) && holder.foreign());
+    }
+
+    /** The time until all of them have expired, unless they are renewed. */
+    Duration left() {
+        return holders.stream()
+                .map(holder -> holder.left().orElse(ENDLESS))
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
     }
 }

@@ -1,17 +1,18 @@
 package io.github.indexercoordinator.lock;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * Somebody's wish that an indexer start nothing for a while. It ends by itself, so that nobody can forget it. Immutable.
  *
- * @param number of the change: pausing and resuming each raise it, and the largest one counts
+ * @param number orders the changes: each pause and resume raises it, and the largest one counts
  * @param until µs since 1970, by a store's clock; 0: it was ended
  * @param by who wished it, for people
  * @param reason why, for people; may be empty
  * @param since milliseconds since 1970, by a store's clock
  */
-public record Pause(int number, long until, String by, String reason, long since) {
+public record Pause(long number, long until, String by, String reason, long since) {
     /** Nobody has paused anything. */
     public static final Pause NONE = new Pause(0, 0, "", "", 0);
 
@@ -23,6 +24,12 @@ public record Pause(int number, long until, String by, String reason, long since
 
     /** Most characters of a reason. */
     public static final int LONGEST_REASON = 200;
+
+    /** Numbers count quarter seconds since 2024, because earlier releases read them as 32-bit integers. */
+    private static final long NUMBER_EPOCH_MICROS =
+            Instant.parse("2024-01-01T00:00:00Z").toEpochMilli() * 1000;
+
+    private static final long NUMBER_STEP_MICROS = 250_000;
 
     /**
      * What somebody asks for.
@@ -60,11 +67,16 @@ public record Pause(int number, long until, String by, String reason, long since
      */
     Pause followedBy(Order order, long clock) {
         long until = clock + order.length().toNanos() / 1000;
-        return new Pause(number + 1, until, order.by(), order.reason(), clock / 1000);
+        return new Pause(nextNumber(clock), until, order.by(), order.reason(), clock / 1000);
     }
 
-    /** Ends this pause. The time of the resume, in µs, is kept because runs are expected again from then on. */
+    /** Ends this pause at a time in µs. The time is kept, because no earlier slot is caught up. */
     Pause ended(long clock) {
-        return new Pause(number + 1, 0, "", "", until == 0 ? since : Math.min(until, clock) / 1000);
+        return new Pause(nextNumber(clock), 0, "", "", until == 0 ? since : Math.min(until, clock) / 1000);
+    }
+
+    /** Follows the clock, in µs, so that a new order also outranks the orders that the store has lost. */
+    public long nextNumber(long clock) {
+        return Math.max(number + 1, (clock - NUMBER_EPOCH_MICROS) / NUMBER_STEP_MICROS);
     }
 }

@@ -140,21 +140,28 @@ public final class Race {
     private Future<RaceOutcome> attempt(
             Supplier<List<TriggerRequest>> triggers, BooleanSupplier ownRunActive, int number) {
         Basis basis = number < MAX_BACKOFF_DOUBLINGS ? Basis.READ : Basis.READ_AFTER_WAITING;
-        Attempt attempt = new Attempt(
-                context, basis, triggers.get(), ownRunActive, context.clock().now());
-        return stores.look(terms.names()).compose(attempt::run).compose(outcome -> {
-            if (outcome.isPresent()) {
-                return Future.succeededFuture(outcome.get());
-            }
-            if (number >= MAX_ATTEMPTS) {
-                return tooManyConflicts();
-            }
-            Promise<RaceOutcome> next = Promise.promise();
-            timers.after(
-                    backoff(number),
-                    () -> attempt(triggers, ownRunActive, number + 1).onComplete(next));
-            return next.future();
-        });
+        Duration readAt = context.clock().now();
+        Attempt attempt = new Attempt(context, basis, triggers.get(), ownRunActive, readAt);
+        return stores.look(terms.observed())
+                .compose(views -> {
+                    if (!views.isEmpty()) {
+                        context.memory().startPredicting(readAt);
+                    }
+                    return attempt.run(views);
+                })
+                .compose(outcome -> {
+                    if (outcome.isPresent()) {
+                        return Future.succeededFuture(outcome.get());
+                    }
+                    if (number >= MAX_ATTEMPTS) {
+                        return tooManyConflicts();
+                    }
+                    Promise<RaceOutcome> next = Promise.promise();
+                    timers.after(
+                            backoff(number),
+                            () -> attempt(triggers, ownRunActive, number + 1).onComplete(next));
+                    return next.future();
+                });
     }
 
     /** A random time of up to 2 ms, doubled with each attempt, so that competing nodes do not collide again. */

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.lock.Decision.Answer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** How a {@link Race} ended. An {@link Answer} holds the decision for each trigger that took part. */
@@ -14,7 +15,12 @@ public sealed interface RaceOutcome {
      *
      * @param left the time until the locks expire unless they are renewed, or until the pause ends
      */
-    record Refused(Answer answer, Optional<Holder> holder, Duration left) implements RaceOutcome {}
+    record Refused(Answer answer, List<Holder> holders, Duration left) implements RaceOutcome {
+        /** The holder of the job's own lock, or else of the first other lock that is taken. */
+        public Optional<Holder> holder() {
+            return holders.stream().findFirst();
+        }
+    }
 
     /** Too few lock stores responded. No trigger is decided. */
     record Unavailable(Duration retryIn) implements RaceOutcome {}

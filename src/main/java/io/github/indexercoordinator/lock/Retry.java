@@ -61,9 +61,14 @@ public record Retry(
         return ledger.get(FIELD, ledger.settled());
     }
 
-    /** The number of consecutive failures, counting a run and its retries as one once they have all failed. */
+    /**
+     * The number of consecutive failures, counting a run and its retries as one once they have all failed. A failure
+     * whose retry was cancelled or lost is final too.
+     */
     public static int finalFailures(Ledger ledger) {
-        return Math.max(0, ledger.last().info().failures().times() - countRetried(ledger));
+        int failures = ledger.last().info().failures().times();
+        int atLeast = failures > 0 && outstanding(ledger).isEmpty() ? 1 : 0;
+        return Math.max(atLeast, failures - countRetried(ledger));
     }
 
     /** The retry that the pending or current run carries out. */

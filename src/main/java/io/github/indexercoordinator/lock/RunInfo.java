@@ -36,6 +36,9 @@ public record RunInfo(
     /** Nothing is known. */
     public static final RunInfo NONE = new RunInfo("", "", "", Reason.TRIGGER, 0, "", "", 0, "", "", 0, Failures.NONE);
 
+    /** The detail of a grant that was retracted before its command started. */
+    static final String NEVER_STARTED = "never started";
+
     /**
      * Runs that have failed one after the other.
      *
@@ -115,6 +118,11 @@ public record RunInfo(
         return exec(node, "");
     }
 
+    /** The same for one of the three kinds of {@code exec}. */
+    public static RunInfo exec(String node, RunKind kind) {
+        return new RunInfo(node, "", kind.source(), Reason.TRIGGER, 1, "", "", 0, "", "", 0, Failures.NONE);
+    }
+
     /**
      * The same for a program that asks a node for the locks.
      *
@@ -128,6 +136,16 @@ public record RunInfo(
     /** What the lock was taken for. Older nodes may record a job run with the source of an exec. */
     public RunKind kind() {
         return trigger.isEmpty() && reason == Reason.TRIGGER ? RunKind.of(source) : RunKind.JOB;
+    }
+
+    /** Whether this is a grant that was retracted before its command started. */
+    public boolean neverStarted() {
+        return outcome.equals(LastRun.INTERRUPTED) && detail.equals(NEVER_STARTED);
+    }
+
+    /** Whether the job's work has started: by a node, or by an {@code exec} of this job alone. */
+    public boolean countsAsResult() {
+        return startedAt > 0 && kind().countsAsResult() && !neverStarted();
     }
 
     /** The origin of the trigger after which the run is named. */

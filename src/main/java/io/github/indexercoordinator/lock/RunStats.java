@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * A summary of a job's recent runs. It is kept in the ledger, so health checks need no event history, and it plays no
  * part in locking. Times are milliseconds since 1970, or 0 if unknown.
  *
- * @param startedAt when the last job run or {@code exec} started; socket locks do not count
+ * @param startedAt when the last run that {@linkplain RunInfo#countsAsResult counts} started
  * @param endedAt when that run ended
  * @param succeededAt when a job run last succeeded
- * @param durations of the last successful job runs, the newest first
+ * @param durations of the last successful job runs, the newest first; those of {@code exec} until there is one
  * @param failures the nodes whose last run of this job failed, the newest first
  */
 public record RunStats(
@@ -64,15 +64,13 @@ public record RunStats(
     /** Adds the last run to the stored summary, before the next run replaces it. */
     static Ledger archiveLastRun(Ledger ledger) {
         RunInfo last = ledger.last().info();
-        return last.endedAt() > 0 && last.kind().countsAsResult()
-                ? ledger.with(FIELD, ledger.fence(), of(ledger))
-                : ledger;
+        return last.endedAt() > 0 && last.countsAsResult() ? ledger.with(FIELD, ledger.fence(), of(ledger)) : ledger;
     }
 
     /** This summary with one more run. Adding the same run again changes nothing. */
     public RunStats including(RunInfo run) {
         boolean known = run.startedAt() == startedAt && run.endedAt() == endedAt;
-        if (known || run.startedAt() == 0 || !run.kind().countsAsResult()) {
+        if (known || !run.countsAsResult()) {
             return this;
         }
         return switch (run.outcome()) {
@@ -88,14 +86,15 @@ public record RunStats(
         List<NodeFailure> remaining = failures.stream()
                 .filter(failure -> !failure.node().equals(run.node()) && (failure.isolated() || !recovered))
                 .toList();
-        if (run.kind() != RunKind.JOB) {
+        boolean byExec = run.kind() != RunKind.JOB;
+        if (byExec && succeededAt > 0) { // An exec may run any command, so the job's own runs are the better measure.
             return new RunStats(run.startedAt(), run.endedAt(), succeededAt, durations, remaining);
         }
         Duration took = Duration.ofMillis(Math.max(0, run.endedAt() - run.startedAt()));
-        List<Duration> recent = Stream.concat(Stream.of(took), durations.stream())
-                .limit(MAX_DURATIONS)
-                .toList();
-        return new RunStats(run.startedAt(), run.endedAt(), run.endedAt(), recent, remaining);
+        Stream<Duration> earlier = byExec || succeededAt > 0 ? durations.stream() : Stream.empty();
+        List<Duration> recent =
+                Stream.concat(Stream.of(took), earlier).limit(MAX_DURATIONS).toList();
+        return new RunStats(run.startedAt(), run.endedAt(), byExec ? 0 : run.endedAt(), recent, remaining);
     }
 
     private RunStats afterFailure(RunInfo run) {

@@ -68,6 +68,9 @@ final class WriteRound {
     }
 
     private boolean containsAnswer(Ledger stored) {
+        if (answer.idle()) {
+            return !stored.isBehind(answer.ledger());
+        }
         return !answer.granted()
                 && answer.kind() != Kind.GIVEN_UP
                 && stored.wanted() >= answer.ledger().wanted()

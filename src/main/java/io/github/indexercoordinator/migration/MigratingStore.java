@@ -4,6 +4,8 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStore;
+import io.github.indexercoordinator.lock.LockStore.View;
+import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.StoredLedger;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -73,7 +75,8 @@ public final class MigratingStore implements LockStore {
     }
 
     private boolean needsImport(String name) {
-        boolean isJob = !LockKeys.isChosen(name) && !name.startsWith(IndexerSettings.lockName(""));
+        boolean isJob =
+                !LockKeys.isChosen(name) && !name.startsWith(IndexerSettings.lockName("")) && !name.startsWith("#");
         return isJob && !migrated.contains(name);
     }
 

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.event.FanOutPublisher;
 import io.github.indexercoordinator.event.LogPublisher;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RecentEvents;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.redis.LiveOutputs;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
@@ -113,14 +114,16 @@ final class EventRouter implements EventPublisher {
         parsed.ifPresent(event -> {
             subscribers.monitor().observe(event);
             subscribers.followUps().onEvent(event);
-            if (event instanceof CoordinatorEvent.Queued queued) {
-                IndexerVerticle.heard(vertx.eventBus(), queued.indexerId(), message);
+            if (event instanceof CoordinatorEvent.Queued || event instanceof CoordinatorEvent.LockRevoked) {
+                IndexerVerticle.heard(vertx.eventBus(), event.indexer().orElseThrow(), message);
             }
         });
         subscribers.metrics().successes().heard(message);
         if (message.getValue("locks") instanceof JsonArray locks) {
+            // A deployment also holds back the jobs that were added after its start.
+            boolean deployment = RunKind.of(RunKind.sourceIn(message)) == RunKind.DEPLOYMENT;
             live.jobs().values().stream()
-                    .filter(job -> job.lockNames().stream().anyMatch(locks::contains))
+                    .filter(job -> deployment || job.lockNames().stream().anyMatch(locks::contains))
                     .forEach(job -> IndexerVerticle.heard(vertx.eventBus(), job.id(), message));
         }
     }

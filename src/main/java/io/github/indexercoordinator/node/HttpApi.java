@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.http.CancelRoutes;
 import io.github.indexercoordinator.http.ContentionRoutes;
 import io.github.indexercoordinator.http.DashboardRoutes;
 import io.github.indexercoordinator.http.EventRoutes;
@@ -23,6 +24,7 @@ import io.github.indexercoordinator.http.SettingsJson;
 import io.github.indexercoordinator.http.StatusRoutes;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.metrics.NodeRegistry;
+import io.github.indexercoordinator.run.Canceller;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.trigger.KnownIndexers;
 import io.vertx.core.Vertx;
@@ -42,6 +44,7 @@ final class HttpApi {
         KnownIndexers jobs = node.triggers.jobs();
         LockOperations locks = node.stores.operations();
         NodeHistory history = node.history;
+        Revoker revoker = new Revoker(live, locks, node.json, wallClock);
         Function<String, JsonObject> jobSettings = job ->
                 SettingsJson.write(live.current(), job, wallClock.instant()).mergeIn(node.magento.backlog(job));
         return new HttpVerticle(
@@ -65,7 +68,8 @@ final class HttpApi {
                         new IndexerRoutes(configuration.node(), jobs, locks, vertx.eventBus(), jobSettings),
                         new StatusRoutes(node.fleet.monitor(), node.magento::backlog, live.redactor()),
                         new PauseRoutes(jobs, locks),
-                        new LockRoutes(jobs, locks, new Revoker(live, locks, node.json, wallClock), node.events),
+                        new LockRoutes(jobs, locks, revoker, node.events),
+                        new CancelRoutes(jobs, new Canceller(locks, revoker), node.events),
                         new HistoryRoutes(history.events(), wallClock),
                         new ContentionRoutes(vertx, jobs, history::contention, wallClock),
                         new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),

@@ -54,6 +54,16 @@ record Incident(
         return new Incident(problem, Phase.NEW, Optional.empty(), now, flaps, 0, now.plus(BATCH_WINDOW));
     }
 
+    /** An event that is sent even if its problem clears at once. */
+    static Incident occurred(Problem event, Instant now) {
+        return new Incident(event, Phase.NEW, Optional.empty(), now.minus(BATCH_WINDOW), 0, 0, now.plus(BATCH_WINDOW));
+    }
+
+    /** Whether this incident is about an earlier event of the same kind and subject. */
+    boolean isOlderThan(Problem event) {
+        return problem.since().orElse(Instant.MIN).isBefore(event.since().orElse(Instant.MIN));
+    }
+
     Incident present(Problem current, Instant now) {
         return phase == Phase.CLOSED
                 ? detected(current, now, Math.min(flaps + 1, RESOLVE_DELAYS.size() - 1))

@@ -33,6 +33,12 @@ final class Incidents {
     void observe(HealthReport report, Predicate<Problem> qualifies, Instant now) {
         byKey.replaceAll((key, incident) -> report.isResolved(key) ? incident.cleared(now) : incident.uncertain(now));
         byKey.values().removeIf(incident -> incident.isObsolete(now));
+        for (Problem event : report.occurrences()) {
+            Incident known = byKey.get(event.key());
+            if (qualifies.test(event) && (known == null || known.isOlderThan(event))) {
+                byKey.put(event.key(), Incident.occurred(event, now));
+            }
+        }
         for (Problem problem : report.problems()) {
             if (!problem.quiet() && qualifies.test(problem)) {
                 byKey.compute(

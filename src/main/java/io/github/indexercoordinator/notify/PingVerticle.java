@@ -8,6 +8,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.SkipReason;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
@@ -45,6 +46,8 @@ public final class PingVerticle extends VerticleBase implements EventPublisher {
                 && released.retryIn().isEmpty()
                 && !released.awaitsRepeat()) {
             ping(released.indexerId(), released.succeeded() ? "" : "/fail");
+        } else if (event instanceof CoordinatorEvent.Skipped skipped && skipped.reason() == SkipReason.GIVEN_UP) {
+            ping(skipped.indexerId(), "/fail"); // The run's own node has died.
         }
     }
 

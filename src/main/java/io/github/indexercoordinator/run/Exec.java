@@ -2,12 +2,14 @@ package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,7 @@ public final class Exec implements Lease.Listener {
     private final LockTerms lockTerms;
     private final LockWaiter waiter;
     private final Race race;
+    private final Optional<DeploymentReservation> reservation;
     private final Promise<Result> result = Promise.promise();
     private @Nullable LeasedWork work;
     private boolean leaseLost;
@@ -70,6 +74,14 @@ public final class Exec implements Lease.Listener {
     public interface Workload {
         /** Starts the work, or attaches to it if the order resumes a run. */
         GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException;
+
+        /** Reports who has the locks, each time that they are refused and the wait continues. */
+        default void waiting(List<Holder> holders) {}
+
+        /** Whether the work has reported how it ended. A socket client that disconnects has not. */
+        default boolean hasResult() {
+            return true;
+        }
 
         /** Reports that the locks were granted by the other stores only. */
         default void storeMissing(String store, List<String> others) {}
@@ -111,9 +123,15 @@ public final class Exec implements Lease.Listener {
         this.workload = workload;
         List<String> locks = order.target().locks();
         LockTarget.LeaseTerms terms = order.target().terms();
-        events = new RunEvents(locks, terms.ttl(), new EventJson(order.info().node()), wallClock);
+        events = new RunEvents(
+                order.target().named(), terms.ttl(), new EventJson(order.info().node()), wallClock);
+        // A deployment does not hold the locks of the jobs that were added after its start.
+        boolean yields = !order.resumes()
+                && Set.of(RunKind.EXEC, RunKind.MULTI_EXEC)
+                        .contains(order.info().kind());
         lockTerms = new LockTerms(
                 locks,
+                yields ? List.of(Deployment.LOCK) : List.of(),
                 terms.ttl(),
                 terms.heartbeat(),
                 GuardTerm.stoppingTime(terms.killGrace()),
@@ -124,6 +142,9 @@ public final class Exec implements Lease.Listener {
                 ? Decision.resume(ledger, sight, token)
                 : waiter.decide(ledger, sight, order.info().startedAt(sight.clock() / 1000), token);
         race = new Race(lockTerms, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
+        reservation = order.info().kind() == RunKind.DEPLOYMENT
+                ? Optional.of(new DeploymentReservation(host, tokens.get(), terms.ttl()))
+                : Optional.empty();
     }
 
     /**
@@ -134,7 +155,11 @@ public final class Exec implements Lease.Listener {
         lastResponse = host.clock().now();
         deadline = lastResponse.plus(order.patience());
         acquire();
-        return result.future();
+        return result.future().eventually(this::endReservation);
+    }
+
+    private Future<Void> endReservation() {
+        return reservation.map(DeploymentReservation::stop).orElseGet(Future::succeededFuture);
     }
 
     /** Stops waiting for the locks. Does nothing once they are granted. */
@@ -209,7 +234,11 @@ public final class Exec implements Lease.Listener {
         } else {
             Duration latest =
                     shorter(deadline, lastResponse.plus(outcome.left()).plusMillis(1));
-            isNextInLine(outcome.holder().get(), left)
+            reservation
+                    .map(DeploymentReservation::start)
+                    .orElseGet(Future::succeededFuture)
+                    .andThen(reserved -> workload.waiting(outcome.holders()))
+                    .compose(reserved -> isNextInLine(outcome.holder().get(), left))
                     .onSuccess(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(latest))));
         }
     }
@@ -256,8 +285,9 @@ public final class Exec implements Lease.Listener {
                 new LeasedWork(lockTerms, grant, memory, order.target().terms().killGrace(), host, this);
         work = leased;
         leased.startRenewing();
+        var unused = endReservation();
         if (cancelled) {
-            release(leased, run, RunOutcome.INTERRUPTED, Optional.empty(), Duration.ZERO)
+            release(leased, run.neverStarted(wallClock.millis()), Optional.empty(), Duration.ZERO)
                     .onSuccess(free -> result.tryComplete(new Result.GivenUp()));
             return;
         }
@@ -271,7 +301,7 @@ public final class Exec implements Lease.Listener {
             if (ending.succeeded()) {
                 ended(leased, run, ending.result(), host.clock().now().minus(begun));
             } else if (ending.cause() instanceof CommandStartException) {
-                release(leased, run, RunOutcome.FAILED, Optional.empty(), Duration.ZERO)
+                release(leased, endOf(run, RunOutcome.FAILED), Optional.empty(), Duration.ZERO)
                         .onSuccess(free -> result.tryFail(ending.cause()));
             } else {
                 result.tryFail(ending.cause());
@@ -288,18 +318,22 @@ public final class Exec implements Lease.Listener {
         workload.exited(ending);
         boolean stopped = leaseLost || !ending.byItself();
         RunOutcome byExitCode = ending.exitCode() == 0 ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
-        RunOutcome outcome = stopped ? RunOutcome.LOCK_LOST : byExitCode;
-        release(leased, run, outcome, Optional.of(RunResult.of(ending.exitCode())), worked)
+        RunOutcome ownOutcome = workload.hasResult() ? byExitCode : RunOutcome.INTERRUPTED;
+        Optional<RunResult> exit = Optional.of(RunResult.of(ending.exitCode())).filter(code -> workload.hasResult());
+        release(leased, endOf(run, stopped ? RunOutcome.LOCK_LOST : ownOutcome), exit, worked)
                 .onSuccess(free -> result.tryComplete(new Result.Ended(ending.exitCode(), stopped)));
     }
 
-    private Future<Boolean> release(
-            LeasedWork leased, LastRun run, RunOutcome outcome, Optional<RunResult> exit, Duration worked) {
+    private LastRun endOf(LastRun run, RunOutcome outcome) {
+        return run.over(outcome.label(), wallClock.millis());
+    }
+
+    private Future<Boolean> release(LeasedWork leased, LastRun over, Optional<RunResult> exit, Duration worked) {
         return leased.finish().compose(safe -> {
-            LastRun over = run.over(outcome.label(), wallClock.millis());
+            RunOutcome outcome = RunOutcome.of(over.info().outcome());
             CoordinatorEvent event = events.released(
-                    run, leased.stores(), outcome, exit, worked, worked, Optional.empty(), leased.killedChildren());
-            return leased.release(ledger -> ledger.ended(over, false), events.announcement(run, event));
+                    over, leased.stores(), outcome, exit, worked, worked, Optional.empty(), leased.killedChildren());
+            return leased.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
         });
     }
 

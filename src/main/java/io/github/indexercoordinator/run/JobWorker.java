@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeSelector;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
@@ -16,12 +17,14 @@ import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.lock.RaceOutcome;
+import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.time.Timers;
@@ -30,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -67,7 +71,13 @@ public final class JobWorker {
     }
 
     /** The job's settings and what is built from them. A run keeps those that it started with. */
-    private record Setup(IndexerSettings job, RunEvents events, LockTerms terms, PlacementRule rule, Race race) {}
+    private record Setup(
+            IndexerSettings job,
+            RunEvents events,
+            LockTerms terms,
+            PlacementRule rule,
+            Race race,
+            StarvationGuard starvation) {}
 
     private final String id;
     private final RunResources resources;
@@ -209,11 +219,23 @@ public final class JobWorker {
         }
         boolean leftToOthers = setup.rule().obstacle().isPresent();
         polls.schedule(policy -> leftToOthers ? policy.routine() : policy.afterRefusal(refused));
+        if (answer.kind() == Kind.WAITS
+                && queueReason(refused.holder()) == QueueReason.GROUP
+                && eligibleNodes().matches(resources.node())) {
+            Duration nextReservation = setup.starvation().onGroupTaken(answer.ledger(), storeTime());
+            polls.schedule(policy -> policy.atNextReservation(nextReservation));
+        }
+    }
+
+    private Instant storeTime() {
+        return Instant.ofEpochMilli(memory.storeClock(resources.clock().now()) / 1000);
     }
 
     private QueueReason queueReason(Optional<Holder> holder) {
-        boolean byGroup = holder.filter(held -> !held.name().equals(id)).isPresent();
-        QueueReason lock = byGroup ? QueueReason.GROUP : QueueReason.HELD;
+        String name = holder.map(Holder::name).orElse(id);
+        boolean byDeployment = name.equals(Deployment.LOCK) || name.equals(Reservation.FLEET);
+        QueueReason other = byDeployment ? QueueReason.DEPLOYMENT : QueueReason.GROUP;
+        QueueReason lock = name.equals(id) ? QueueReason.HELD : other;
         // A draining node will not start the run when the lock is free, so it wakes the other nodes now.
         return setup.rule().obstacle().orElse(draining() ? QueueReason.DRAINING : lock);
     }
@@ -240,6 +262,7 @@ public final class JobWorker {
 
     private void startRun(RaceOutcome.Granted granted) {
         Grant grant = granted.grant();
+        setup.starvation().onGranted(storeTime());
         CoordinatorEvent lockWon = events().begun(
                         grant.run(), resources.stores().names(grant.ends().keySet()));
         resources.publisher().publish(lockWon, grant.announced());
@@ -283,7 +306,9 @@ public final class JobWorker {
     public void onEvent(JsonObject message) {
         EventReader.read(message).map(PublishedEvent::event).ifPresent(event -> {
             boolean thisJob = event.indexer().filter(id::equals).isPresent();
-            if (event instanceof LockWon && !triggers.isEmpty()) {
+            if (event instanceof LockRevoked && run != null) {
+                run.renewNow(); // The renewal shows whether it concerns this run.
+            } else if (event instanceof LockWon && !triggers.isEmpty()) {
                 race(); // Another job has taken the turn that these triggers waited for.
             } else if (event instanceof LockWon && (thisJob || hasPendingWork())) {
                 polls.schedule(PollPolicy::afterLockWon);
@@ -363,6 +388,7 @@ public final class JobWorker {
         RunEvents events = new RunEvents(job.lockNames(), job.ttl(), resources.json(), resources.wallClock());
         LockTerms terms = new LockTerms(
                 job.lockNames(),
+                Reservation.yieldedToBy(job),
                 job.ttl(),
                 job.heartbeat(),
                 GuardTerm.stoppingTime(job.killGrace()),
@@ -379,7 +405,13 @@ public final class JobWorker {
                 timers,
                 resources.clock(),
                 resources.random());
-        return new Setup(job, events, terms, rule, race);
+        return new Setup(
+                job,
+                events,
+                terms,
+                rule,
+                race,
+                new StarvationGuard(Reservation.ofGroups(resources.stores(), job), timers));
     }
 
     /** Stops polling for pending runs. Completes when all accepted triggers are decided and no run is in progress. */
@@ -393,7 +425,11 @@ public final class JobWorker {
     private void retireIfIdle() {
         if (retirement != null && !racing() && run == null && triggers.isEmpty()) {
             slots.leave(id);
-            retirement.tryComplete();
+            if (retirement.tryComplete() && memory.ledger().owed()) {
+                LOG.atWarn()
+                        .addKeyValue("indexer", id)
+                        .log("the removed job has a pending run; it starts only on a node that has the job");
+            }
         }
     }
 

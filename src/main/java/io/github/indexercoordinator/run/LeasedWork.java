@@ -1,17 +1,21 @@
 package io.github.indexercoordinator.run;
 
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.github.indexercoordinator.lock.Grant;
+import io.github.indexercoordinator.lock.KilledChildren;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -171,8 +175,21 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /** Records the result and releases the locks, as {@link Lease#release} does. Call it after {@link #finish}. */
-    Future<Boolean> release(UnaryOperator<Ledger> recordResult, Announcement released) {
-        return lease.release(recordResult, released);
+    Future<Boolean> release(LastRun ended, UnaryOperator<Ledger> recordResult, Announcement released) {
+        return lease.release(ledger -> recordChildren(recordResult.apply(ledger), ended), released);
+    }
+
+    /** The children of a run that was stopped are killed on purpose. */
+    private Ledger recordChildren(Ledger ledger, LastRun ended) {
+        RunInfo run = ended.info();
+        boolean succeeded = run.outcome().equals(RunOutcome.SUCCEEDED.label());
+        if (!run.countsAsResult() || !(succeeded || run.outcome().equals(RunOutcome.FAILED.label()))) {
+            return ledger;
+        }
+        if (killedChildren) {
+            return KilledChildren.record(ledger, ended);
+        }
+        return succeeded ? KilledChildren.clear(ledger, ended) : ledger;
     }
 
     @Override

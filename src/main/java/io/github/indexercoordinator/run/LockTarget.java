@@ -4,7 +4,9 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.GuardedCommand;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.OwnerToken;
 import java.time.Duration;
@@ -24,8 +26,9 @@ import java.util.stream.Stream;
 /**
  * The locks behind the names that a user gave to {@code exec} or to the local socket, and the terms of their lease.
  *
- * @param locks jobs in configuration order, then groups, then application locks; the first one's ledger records the run
- * @param lockKey the Redis key of the first lock
+ * @param locks jobs in configuration order, then groups, then application locks; the first one's ledger records the run.
+ *     For a deployment, its own lock comes first.
+ * @param lockKey the Redis key of the first {@linkplain #named named} lock
  * @param groupMembers the jobs of each group among the locks
  */
 public record LockTarget(
@@ -85,6 +88,21 @@ public record LockTarget(
                 groups);
     }
 
+    /** The locks of {@code exec --all}. The configuration must have a job. */
+    public static LockTarget ofAll(Configuration configuration) {
+        LockTarget jobs = of(configuration, List.copyOf(configuration.indexers().keySet()));
+        List<String> locks =
+                Stream.concat(Stream.of(Deployment.LOCK), jobs.locks.stream()).toList();
+        return new LockTarget(locks, jobs.lockKey, jobs.terms, jobs.waitForChildren, jobs.groupMembers);
+    }
+
+    /** The kind of an {@code exec} with these job names and {@code group.NAME}s. */
+    public static RunKind execKind(Configuration configuration, List<String> names) {
+        boolean oneJob =
+                Set.copyOf(names).size() == 1 && configuration.indexers().containsKey(names.get(0));
+        return oneJob ? RunKind.EXEC : RunKind.MULTI_EXEC;
+    }
+
     private static Map<String, List<String>> groupMembers(Collection<IndexerSettings> jobs) {
         Map<String, List<String>> members = new HashMap<>();
         for (IndexerSettings job : jobs) {
@@ -109,6 +127,11 @@ public record LockTarget(
         return locks.get(0);
     }
 
+    /** The locks as events, messages and variables name them: without that of a deployment, which is internal. */
+    public List<String> named() {
+        return primary().equals(Deployment.LOCK) ? locks.subList(1, locks.size()) : locks;
+    }
+
     /** The ledgers in which the holder of one of these locks may be recorded. */
     List<String> ledgersOf(String lock) {
         return Stream.concat(Stream.of(lock), groupMembers.getOrDefault(lock, List.of()).stream())
@@ -121,7 +144,7 @@ public record LockTarget(
                 OwnerToken.runId(run.token()),
                 words,
                 Optional.empty(),
-                CommandEnvironment.of(primary(), run, lockKey),
+                CommandEnvironment.of(named().get(0), run, lockKey),
                 terms.killGrace(),
                 GuardedCommand.Streams.INHERITED,
                 waitForChildren);

@@ -94,6 +94,11 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents, b
         };
     }
 
+    /** A starving job reserves its groups only when it polls. */
+    Poll atNextReservation(Duration startsIn) {
+        return Poll.within(startsIn, LOCK_JITTER_MS);
+    }
+
     Poll afterUndecidedRace(Duration retryIn) {
         return Poll.within(retryIn, ROUTINE_JITTER_MS);
     }

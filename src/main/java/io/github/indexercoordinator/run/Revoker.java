@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Revocation;
@@ -16,6 +17,7 @@ import io.vertx.core.Future;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -42,9 +44,10 @@ public record Revoker(LiveConfiguration live, LockOperations locks, EventJson js
      * @param by who wishes it, for people
      */
     public Future<Answer> revoke(Holder holder, boolean now, String by) {
-        return whole(holder).compose(run -> {
+        return heldWith(holder).compose(held -> {
+            Holder run = held.get(0);
             LockRevoked event = new LockRevoked(
-                    run.name(),
+                    run.name().equals(Deployment.LOCK) ? holder.name() : run.name(),
                     wallClock.instant().truncatedTo(ChronoUnit.MILLIS),
                     by,
                     run.node(),
@@ -52,32 +55,38 @@ public record Revoker(LiveConfiguration live, LockOperations locks, EventJson js
                     run.left(),
                     now || run.node().isEmpty());
             Announcement told = new Announcement(
-                    run.owner(), run.name(), event.event(), json.write(event).encode(), false);
-            List<String> names = new ArrayList<>(List.of(run.name()));
-            names.addAll(live.current().groupLocks(run.name()));
+                    run.owner(),
+                    event.indexerId(),
+                    event.event(),
+                    json.write(event).encode(),
+                    false);
+            List<String> names = Stream.concat(
+                            held.stream().map(Holder::name), live.current().groupLocks(run.name()).stream())
+                    .distinct()
+                    .toList();
             return locks.revoke(new Revoke(names, run.owner(), now, by, told))
                     .map(revocation -> new Answer(event, revocation));
         });
     }
 
-    /** A run may hold the locks of groups and of other indexers; only one of them remembers it. */
-    private Future<Holder> whole(Holder holder) {
-        if (holder.run().isPresent() || OwnerToken.node(holder.owner()).isEmpty()) {
-            return Future.succeededFuture(holder);
+    /** The locks of this owner, starting with the one whose ledger records its run. A job's groups may be left out. */
+    private Future<List<Holder>> heldWith(Holder holder) {
+        boolean oneJob = holder.run().filter(run -> run.kind().countsAsResult()).isPresent();
+        if (oneJob || OwnerToken.node(holder.owner()).isEmpty()) {
+            return Future.succeededFuture(List.of(holder));
         }
-        List<Future<LockStatus>> looks = live.jobs().values().stream()
-                .flatMap(indexer -> Stream.concat(
-                        Stream.of(indexer.id()), indexer.groups().stream().map(IndexerSettings::lockName)))
-                .distinct()
-                .map(locks::status)
-                .toList();
-        return Future.all(looks)
-                .map(all -> looks.stream()
-                        .flatMap(look -> look.result().holders().values().stream())
-                        .flatMap(Optional::stream)
-                        .filter(seen -> seen.owner().equals(holder.owner())
-                                && seen.run().isPresent())
-                        .findFirst()
-                        .orElse(holder));
+        List<String> names = new ArrayList<>(
+                IndexerSettings.lockNames(List.copyOf(live.jobs().values())));
+        names.add(Deployment.LOCK);
+        List<Future<LockStatus>> looks = names.stream().map(locks::status).toList();
+        return Future.all(looks).map(all -> {
+            Stream<Holder> seen = looks.stream()
+                    .flatMap(look -> look.result().holders().values().stream())
+                    .flatMap(Optional::stream)
+                    .filter(other -> other.owner().equals(holder.owner()));
+            return Stream.concat(Stream.of(holder), seen)
+                    .sorted(Comparator.comparing(each -> each.run().isEmpty()))
+                    .toList();
+        });
     }
 }

@@ -308,10 +308,11 @@ final class Run implements Lease.Listener {
         LastRun ended = outcome.completed() && outcome != RunOutcome.SUCCEEDED ? end.because(why(outcome)) : end;
         Settlement settlement = settle(ended, outcome);
         CoordinatorEvent event = settlement.addTo(result);
-        work.release(settlement.change(), events.announcement(run(), event)).onSuccess(announced -> {
-            resources.publisher().publish(event, announced);
-            over.complete();
-        });
+        work.release(ended, settlement.change(), events.announcement(run(), event))
+                .onSuccess(announced -> {
+                    resources.publisher().publish(event, announced);
+                    over.complete();
+                });
     }
 
     private Settlement settle(LastRun ended, RunOutcome outcome) {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.Dependents;
 import io.github.indexercoordinator.lock.LastRun;
@@ -44,12 +45,14 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
     }
 
     static Settlement ofAbandoned(LastRun run) {
-        LastRun failed = AtMostOnce.asFailure(run, run.info().endedAt());
-        return new Settlement(ledger -> settle(ledger, failed), Optional.empty(), /* abandoned= */ true);
+        return new Settlement(
+                ledger -> AtMostOnce.abandon(ledger, run, run.info().endedAt()),
+                Optional.empty(),
+                /* abandoned= */ true);
     }
 
     private static Ledger settle(Ledger ledger, LastRun run) {
-        return ledger.ended(run, /* completed= */ true);
+        return AbandonedRun.withdraw(ledger, run.fence()).ended(run, /* completed= */ true);
     }
 
     Released addTo(Released event) {

@@ -2,8 +2,12 @@ package io.github.indexercoordinator.store;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.lock.Deployment;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -21,5 +25,17 @@ public record LedgerInvalidator(LedgerCache cache, Supplier<Map<String, IndexerS
             cache.invalidateAll();
         }
         event.indexer().map(jobs.get()::get).ifPresent(job -> job.lockNames().forEach(cache::invalidate));
+        if (event instanceof LockWon won) {
+            invalidateLocksOf(won.run());
+        } else if (event instanceof Released released) {
+            invalidateLocksOf(released.run());
+        }
+    }
+
+    private void invalidateLocksOf(CoordinatorEvent.Run run) {
+        run.locks().forEach(cache::invalidate);
+        if (run.kind() == RunKind.DEPLOYMENT) {
+            cache.invalidate(Deployment.LOCK);
+        }
     }
 }

@@ -302,7 +302,8 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     private static TriggerState stateOf(
             Optional<ObservedRun> last, boolean locked, Optional<Long> wanted, boolean done, boolean retryPending) {
-        return new TriggerState(last, Optional.empty(), locked, wanted, done, retryPending, /* lost= */ false);
+        return new TriggerState(
+                last, Optional.empty(), locked, wanted, done, Optional.empty(), retryPending, /* lost= */ false);
     }
 
     private static ObservedRun run(long fence, String id, Stage stage, String outcome) {

@@ -1,44 +1,64 @@
 package io.github.indexercoordinator.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.e2e.Fleet;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunLengthsTest {
-    private static final Duration TIMEOUT = Duration.ofHours(12);
-
-    @Test
-    void aRunThatTakesMoreThanTwiceAsLongAsUsualIsTooLong() {
-        RunLengths lengths = RunLengths.of(
-                List.of(run("succeeded", 50), run("failed", 3), run("succeeded", 70), run("succeeded", 20)), TIMEOUT);
-        assertEquals(Optional.of(Duration.ofSeconds(50)), lengths.usual());
-        assertEquals(Optional.of(Duration.ofSeconds(160)), lengths.tooLong());
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                         | 1 1 1      | PT15M
+            ''                         | 20 1200 50 | PT40M
+            ''                         | ''         | PT6H
+            timeout: 0s                | ''         |
+            timeout: 0s                | 26         |
+            hungAfter: 2m              | 1200       | PT2M
+            hungAfter: 2m, timeout: 0s | ''         | PT2M
+            hungAfter: 0s              | 26         |
+            hungAfter: auto            | 26         | PT15M
+            """)
+    void limitFollowsTheSettingsAndTheLongestSuccess(String settings, String seconds, @Nullable Duration limit)
+            throws Exception {
+        List<JsonObject> runs = new ArrayList<>(List.of(run("failed", 9_000)));
+        Stream.of(seconds.split(" ", -1))
+                .filter(text -> !text.isEmpty())
+                .forEach(text -> runs.add(run("succeeded", Long.parseLong(text))));
+        assertThat(RunLengths.of(runs, job(settings)).tooLong()).isEqualTo(Optional.ofNullable(limit));
     }
 
     @Test
-    void whereNoneHasSucceededOneMayTakeHalfOfItsTimeout() {
-        RunLengths lengths = RunLengths.of(List.of(run("failed", 3)), TIMEOUT);
-        assertEquals(new RunLengths(Optional.empty(), Optional.of(Duration.ofHours(6))), lengths);
+    void usualLengthIsTheMedianSuccess() throws Exception {
+        List<JsonObject> runs =
+                List.of(run("succeeded", 50), run("failed", 3), run("succeeded", 70), run("succeeded", 20));
+        assertThat(RunLengths.of(runs, job("")).usual()).contains(Duration.ofSeconds(50));
     }
 
     @Test
-    void withoutATimeoutNobodyCanSay() {
-        assertEquals(new RunLengths(Optional.empty(), Optional.empty()), RunLengths.of(List.of(), Duration.ZERO));
-    }
-
-    @Test
-    void socketLocksNeverCountAndExecCountsOnlyWithoutJobRuns() {
+    void socketLocksNeverCountAndExecCountsOnlyWithoutJobRuns() throws Exception {
         JsonObject hold = run("succeeded", 0).put("source", "exec of root");
         JsonObject exec = run("succeeded", 5).put("source", "exec");
-        assertThat(RunLengths.of(List.of(hold, hold, exec, run("succeeded", 600)), TIMEOUT)
+        assertThat(RunLengths.of(List.of(hold, hold, exec, run("succeeded", 600)), job(""))
                         .usual())
                 .contains(Duration.ofMinutes(10));
-        assertThat(RunLengths.of(List.of(hold, hold, exec), TIMEOUT).usual()).contains(Duration.ofSeconds(5));
+        assertThat(RunLengths.of(List.of(hold, hold, exec), job("")).usual()).contains(Duration.ofSeconds(5));
+    }
+
+    private static IndexerSettings job(String settings) throws Exception {
+        return Objects.requireNonNull(Fleet.configuration("web1", "indexers: { price: { " + settings + " } }")
+                .indexers()
+                .get("price"));
     }
 
     private static JsonObject run(String outcome, long seconds) {

@@ -13,15 +13,16 @@ class DependencySizeTest {
     @Test
     void theSizesInJobDependenciesMatchTheStoredForm() {
         Ledger one = Dependents.recordSuccess(FollowUp.after("a", FENCE).acceptIn(Ledger.NONE), FENCE, List.of("x"))
-                .knowing(Map.of(TriggerRequest.key("1"), FENCE));
+                .withIds(Map.of(TriggerRequest.key("1"), FENCE));
 
         assertThat(size(FollowUp.after("name", FENCE).acceptIn(one)) - size(one))
                 .isEqualTo(56 + "name".length());
-        assertThat(size(one.knowing(Map.of(TriggerRequest.key("2"), FENCE))) - size(one))
+        assertThat(size(one.withIds(Map.of(TriggerRequest.key("1"), FENCE, TriggerRequest.key("2"), FENCE)))
+                        - size(one))
                 .isEqualTo(36);
         assertThat(size(Dependents.recordSuccess(one, FENCE + 1, List.of("x", "y"))) - size(one))
                 .isEqualTo(19);
-        assertThat(Ledger.MOST_IDS).isEqualTo(50);
+        assertThat(TriggerIds.MAX).isEqualTo(50);
     }
 
     private static int size(Ledger ledger) {

@@ -10,9 +10,11 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The nodes' heartbeats in the shared records, merged with the registry of version 0.1. Confined to one context. */
 public final class MemberRegistry {
@@ -20,6 +22,9 @@ public final class MemberRegistry {
 
     private final SharedRecords records;
     private final LegacyRegistry legacy;
+
+    /** The last heartbeat read of each node that has not left. It outlasts a store's loss of data. */
+    private final Map<String, Member> remembered = new HashMap<>();
 
     public MemberRegistry(FleetSources sources) {
         records = sources.records();
@@ -67,20 +72,8 @@ public final class MemberRegistry {
                     Map<String, Instant> legacyOnly =
                             new HashMap<>(timestamps.succeeded() ? timestamps.result() : Map.of());
                     contents.unreadable().forEach(legacyOnly::remove);
-                    List<Membership.Sighting> all = new ArrayList<>();
-                    for (SharedRecord heartbeat : heartbeats) {
-                        Member node = member(heartbeat);
-                        boolean downgraded = legacyOnly
-                                .getOrDefault(node.name(), Instant.EPOCH)
-                                .isAfter(node.seenAt());
-                        if (!downgraded) {
-                            legacyOnly.remove(node.name());
-                        }
-                        if (!downgraded && !hasLeft(heartbeat)) {
-                            all.add(new Membership.Sighting(
-                                    node, heartbeat.age().compareTo(Membership.GONE_AFTER) < 0));
-                        }
-                    }
+                    List<Membership.Sighting> all = sightings(heartbeats, legacyOnly);
+                    all.addAll(lostHeartbeats(contents, legacyOnly.keySet(), now));
                     Future<List<Membership.Sighting>> older = clientList == ClientList.ALWAYS || !legacyOnly.isEmpty()
                             ? legacy.nodes(legacyOnly, configuration.names(), now)
                             : Future.succeededFuture(List.of());
@@ -92,6 +85,42 @@ public final class MemberRegistry {
                                         .withUnreadable(contents.unreadable(), now);
                             });
                 }));
+    }
+
+    /** The nodes with a heartbeat record. They are removed from the legacy timestamps, unless they were downgraded. */
+    private List<Membership.Sighting> sightings(List<SharedRecord> heartbeats, Map<String, Instant> legacyOnly) {
+        List<Membership.Sighting> found = new ArrayList<>();
+        for (SharedRecord heartbeat : heartbeats) {
+            Member node = member(heartbeat);
+            boolean downgraded =
+                    legacyOnly.getOrDefault(node.name(), Instant.EPOCH).isAfter(node.seenAt());
+            if (!downgraded) {
+                legacyOnly.remove(node.name());
+            }
+            if (downgraded || hasLeft(heartbeat)) {
+                remembered.remove(node.name());
+            } else {
+                remembered.put(node.name(), node);
+                found.add(new Membership.Sighting(node, heartbeat.age().compareTo(Membership.GONE_AFTER) < 0));
+            }
+        }
+        return found;
+    }
+
+    /** A node that stops cleanly leaves a mark, so a missing record is no evidence that the node is back or retired. */
+    private List<Membership.Sighting> lostHeartbeats(
+            SharedRecords.Contents stored, Set<String> legacyNodes, Instant now) {
+        Set<String> listed = new HashSet<>(legacyNodes);
+        listed.addAll(stored.unreadable());
+        stored.records().forEach(heartbeat -> listed.add(heartbeat.name()));
+        remembered
+                .values()
+                .removeIf(node -> node.seenAt().plus(Membership.REMEMBERED).isBefore(now));
+        return remembered.values().stream()
+                .filter(node -> !listed.contains(node.name()))
+                .map(node -> new Membership.Sighting(
+                        node, node.seenAt().plus(Membership.GONE_AFTER).isAfter(now)))
+                .toList();
     }
 
     private Future<?> removeExpired(Map<String, Instant> timestamps, Instant now) {

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.fleet.members.SettingsExchange;
 import io.github.indexercoordinator.fleet.snapshot.Expectations;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
@@ -46,6 +47,7 @@ final class FleetPoller {
     private final SettingsExchange settings;
     private final Expectations expectations;
     private final JobReader jobs;
+    private final SharedLockReader sharedLocks;
     private final SelfReport self;
     private final String initialHash;
     private final AtomicBoolean storesChanged = new AtomicBoolean(true);
@@ -68,6 +70,7 @@ final class FleetPoller {
         settings = new SettingsExchange(sources.records());
         expectations = new Expectations(sources.records());
         jobs = new JobReader(sources.ledgers(), expectations, this::heartbeatIfDue);
+        sharedLocks = new SharedLockReader(sources.ledgers());
         self = new SelfReport(live.current().node(), node, stores);
         initialHash = live.current().hash();
         heartbeatAt = clock.now();
@@ -129,7 +132,8 @@ final class FleetPoller {
         if (allStoresDown()) {
             return Future.failedFuture("all lock stores are down");
         }
-        self.setAvailable(snapshot(configuration, List.of()).canLock());
+        self.setAvailable(
+                snapshot(configuration, List.of(), SharedLocks.UNKNOWN).canLock());
         return Future.all(
                         sources.database().onSuccess(identity -> database = identity),
                         registry.find(configuration.node()).onSuccess(stored -> stored.ifPresent(self::found)),
@@ -167,9 +171,12 @@ final class FleetPoller {
         Configuration configuration = live.current();
         return heartbeat(maxAge)
                 .compose(published -> readJobs(configuration, maxAge))
-                .map(statuses -> {
+                .compose(statuses -> {
                     self.update(statuses);
-                    return snapshot(configuration, statuses);
+                    Future<SharedLocks> shared = allStoresDown()
+                            ? Future.succeededFuture(SharedLocks.UNKNOWN)
+                            : sharedLocks.read(statuses, maxAge);
+                    return shared.map(locks -> snapshot(configuration, statuses, locks));
                 });
     }
 
@@ -208,7 +215,7 @@ final class FleetPoller {
         return stores.stores().stream().anyMatch(store -> store.isRedis() && store.isUp());
     }
 
-    private FleetSnapshot snapshot(Configuration configuration, List<JobStatus> statuses) {
+    private FleetSnapshot snapshot(Configuration configuration, List<JobStatus> statuses, SharedLocks shared) {
         Optional<NodeReport> own = self.heartbeat(configuration, database).report();
         return new FleetSnapshot(
                 stores.now(),
@@ -216,6 +223,7 @@ final class FleetPoller {
                 database,
                 stores.stores(),
                 statuses,
+                shared,
                 nodes,
                 own,
                 sources.records().skipped());

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.fleet.members.SettingsExchange;
 import io.github.indexercoordinator.fleet.snapshot.Expectations;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
@@ -36,15 +37,17 @@ public final class FleetReader {
     public Future<FleetSnapshot> read(Collection<IndexerSettings> jobs) {
         return stores.probe().compose(probed -> {
             Future<List<JobStatus>> statuses = readJobs(jobs);
+            Future<SharedLocks> shared = statuses.compose(this::readSharedLocks);
             Future<Optional<Membership>> nodes = readNodes();
             Future<String> database = sources.database();
-            return Future.all(statuses, nodes, database)
+            return Future.all(shared, nodes, database)
                     .map(all -> new FleetSnapshot(
                             stores.now(),
                             configuration,
                             database.result(),
                             stores.stores(),
                             statuses.result(),
+                            shared.result(),
                             nodes.result(),
                             Optional.empty(),
                             sources.records().skipped()));
@@ -66,6 +69,12 @@ public final class FleetReader {
                         expectations.load(),
                         HistoryDigest.read(sources, stores.now()).onSuccess(reader::use))
                 .transform(loaded -> reader.read(jobs, stores.now(), Duration.ZERO));
+    }
+
+    private Future<SharedLocks> readSharedLocks(List<JobStatus> jobs) {
+        return jobs.stream().anyMatch(JobStatus::isCurrent)
+                ? new SharedLockReader(sources.ledgers()).read(jobs, Duration.ZERO)
+                : Future.succeededFuture(SharedLocks.UNKNOWN);
     }
 
     private Future<Optional<Membership>> readNodes() {

@@ -113,22 +113,18 @@ final class JobReader {
         return status;
     }
 
-    /** A store that has lost a ledger is no evidence that the job has recovered, so its last known run still counts. */
+    /**
+     * A store that has lost data is no evidence that the job has recovered, so what was last read still counts. A lost
+     * pause does not, because it is in force only if a node writes it back.
+     */
     private LockStatus withRememberedRun(LockStatus lock) {
         Ledger remembered = lastLedger(lock.name());
         Ledger stored = lock.ledger();
-        if (stored.fence() > 0 || remembered.fence() == 0) {
+        if (!stored.isBehind(remembered)) {
             return lock;
         }
-        Ledger merged = new Ledger(
-                remembered.last(),
-                stored.wanted(),
-                stored.settled(),
-                stored.next(),
-                stored.pause(),
-                stored.ids(),
-                remembered.fields());
-        return new LockStatus(lock.name(), merged, lock.clock(), lock.holders(), lock.copies(), lock.silent());
+        Ledger merged = stored.join(remembered).paused(stored.pause());
+        return lock.withLedger(merged);
     }
 
     private JobStatus status(IndexerSettings job, LockStatus lock) {
@@ -146,11 +142,6 @@ final class JobReader {
                 .orElseGet(() -> history.runs().getOrDefault(job.id(), RunStats.NONE))
                 .including(ledger.last().info());
         return new JobStatus(
-                job,
-                lock,
-                runs,
-                DueTime.of(job, runs, ledger.pause(), expectations.of(job.id())),
-                missedAt,
-                Optional.empty());
+                job, lock, runs, DueTime.of(job, runs, ledger, expectations.of(job.id())), missedAt, Optional.empty());
     }
 }

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.fleet.members.NodeReport;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.lock.AtMostOnce;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
@@ -26,7 +27,7 @@ final class FailingRule implements HealthRule {
     @Override
     public void check(FleetSnapshot fleet, Findings findings) {
         for (JobStatus job : fleet.jobs()) {
-            int failures = Retry.finalFailures(job.lock().ledger());
+            int failures = Math.max(Retry.finalFailures(job.lock().ledger()), isRetryLost(job, fleet.at()) ? 1 : 0);
             if (failures > 0 && !AtMostOnce.lastFailureWasAbandoned(job.lock().ledger())) {
                 findings.report(lastRunFailed(job, failures, fleet));
                 continue;
@@ -44,6 +45,20 @@ final class FailingRule implements HealthRule {
                     .findFirst()
                     .ifPresent(failure -> findings.report(failsOnOneNode(job, failure, fleet)));
         }
+    }
+
+    /** Whether only the reader still knows of a retry, although a node has had the time to write it back. */
+    private static boolean isRetryLost(JobStatus job, Instant now) {
+        LockStatus lock = job.lock();
+        Duration restoreTime = job.settings().ttl().multipliedBy(3);
+        return job.isCurrent()
+                && job.lastRun().failures().times() > 0
+                && Retry.outstanding(lock.ledger())
+                        .filter(retry -> Instant.ofEpochMilli(retry.dueAt() / 1000)
+                                .plus(restoreTime)
+                                .isBefore(now))
+                        .isPresent()
+                && lock.isMissingInStores(stored -> Retry.outstanding(stored).isPresent());
     }
 
     /** Whether the node can start the command at all is known only from its next heartbeat. */
@@ -74,6 +89,9 @@ final class FailingRule implements HealthRule {
     }
 
     private static String cause(RunInfo last) {
+        if (!last.countsAsResult() && !last.outcome().equals("given-up")) {
+            return ""; // The ledger's last entry is not the run that failed.
+        }
         return switch (last.outcome()) {
             case "failed" -> last.detail().isEmpty() ? "" : ": " + last.detail();
             case "timed-out" -> ": it exceeded its timeout";

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.fleet.rules;
 
 import io.github.indexercoordinator.fleet.Problem;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.Set;
  * @param unknown single problems that could not be evaluated
  * @param quorumLost whether the observer can use no lock store, or only a minority of the Redlock servers
  * @param heartbeatSkipped whether a heartbeat was unreadable, and with it the problems that its node reports
+ * @param occurrences recent events that each deserve a message, whether or not they are still among the problems
  */
 public record HealthReport(
         Instant at,
@@ -20,16 +22,19 @@ public record HealthReport(
         Set<String> unknownKinds,
         Set<Problem.Key> unknown,
         boolean quorumLost,
-        boolean heartbeatSkipped) {
+        boolean heartbeatSkipped,
+        List<Problem> occurrences) {
+    /** How long an event stays among the occurrences. Notifiers must remember a sent one for longer. */
+    public static final Duration RECENT = Duration.ofMinutes(30);
 
-    /** A report for which every heartbeat was readable. */
+    /** A report without occurrences, for which every heartbeat was readable. */
     public HealthReport(
             Instant at,
             List<Problem> problems,
             Set<String> unknownKinds,
             Set<Problem.Key> unknown,
             boolean quorumLost) {
-        this(at, problems, unknownKinds, unknown, quorumLost, /* heartbeatSkipped= */ false);
+        this(at, problems, unknownKinds, unknown, quorumLost, /* heartbeatSkipped= */ false, List.of());
     }
 
     /** Whether problems of this kind may be missing from the list, whatever their subject. */

@@ -15,6 +15,9 @@ public interface HealthRule {
     interface Findings {
         void report(Problem problem);
 
+        /** Reports an event that deserves a message even if its problem is over. Its {@code since} identifies it. */
+        void occurred(Problem problem);
+
         /** The rule cannot tell whether this subject has the problem. */
         void unknown(String subject);
 

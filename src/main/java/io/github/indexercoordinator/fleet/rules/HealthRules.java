@@ -1,11 +1,13 @@
 package io.github.indexercoordinator.fleet.rules;
 
+import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.members.NodeReport;
 import io.github.indexercoordinator.fleet.members.SettingsExchange;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,10 +31,13 @@ public final class HealthRules {
             new LedgerFaultRule(),
             new SkippedRecordRule(),
             new RestoredRunRule(),
+            new ExecFailedRule(),
             new BlockedRule(),
             new InterruptedRule(),
             new FailingRule(),
+            new KilledChildrenRule(),
             new HungRule(),
+            new HungExecRule(),
             new OverdueRule(),
             new MissedRunRule(),
             new LongPauseRule());
@@ -76,7 +81,8 @@ public final class HealthRules {
                 Set.copyOf(results.unknownKinds),
                 Set.copyOf(results.unknown),
                 !fleet.hasQuorum(),
-                !fleet.skippedNames(MemberRegistry.KIND).isEmpty());
+                !fleet.skippedNames(MemberRegistry.KIND).isEmpty(),
+                List.copyOf(results.occurrences));
     }
 
     /** Without a differing node's settings, the reader does not know which jobs exist only there. */
@@ -98,6 +104,7 @@ public final class HealthRules {
 
     private static final class Results {
         private final Map<Problem.Key, Problem> problems = new LinkedHashMap<>();
+        private final List<Problem> occurrences = new ArrayList<>();
         private final Set<String> unknownKinds = new HashSet<>();
         private final Set<Problem.Key> unknown = new HashSet<>();
 
@@ -119,6 +126,11 @@ public final class HealthRules {
                 @Override
                 public void report(Problem problem) {
                     problems.putIfAbsent(problem.key(), problem);
+                }
+
+                @Override
+                public void occurred(Problem problem) {
+                    occurrences.add(problem);
                 }
 
                 @Override

@@ -1,27 +1,27 @@
 package io.github.indexercoordinator.fleet.rules;
 
 import io.github.indexercoordinator.event.RunKind;
-import io.github.indexercoordinator.event.RunLengths;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.fleet.snapshot.SignOfLife;
-import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.RunInfo;
+import java.time.Duration;
 import java.time.Instant;
 
-/** A run takes much longer than the job's recent successful runs. */
+/** A job's run, or an {@code exec} of that job alone, has exceeded its {@code hungAfter}. */
 final class HungRule extends JobRule {
+    static final String KIND = "hung";
+
     @Override
     public String kind() {
-        return "hung";
+        return KIND;
     }
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
-        RunInfo run = job.lastRun();
-        if (job.lock().holder().flatMap(Holder::run).isEmpty() || run.kind() != RunKind.JOB) {
+        if (job.lock().currentRun().isEmpty()) {
             return;
         }
         if (job.signOfLife().filter(SignOfLife::alive).isEmpty()) {
@@ -29,25 +29,35 @@ final class HungRule extends JobRule {
             findings.unknown(job.name());
             return;
         }
+        RunInfo run = job.lock().currentRun().get();
         Instant started = Instant.ofEpochMilli(run.startedAt());
-        RunLengths lengths = job.lengths();
-        lengths.tooLong()
+        job.lengths()
+                .tooLong()
                 .filter(limit -> job.readAt().isAfter(started.plus(limit)))
-                .ifPresent(limit -> {
-                    String summary =
-                            job.name() + " has been running on " + run.node() + " for more than " + TimeText.of(limit)
-                                    + lengths.usual()
-                                            .map(usual -> "; it usually takes " + TimeText.fine(usual))
-                                            .orElse(", half of its timeout");
-                    String remedy = "Check its output"
-                            + fleet.outputOnlyOn(run.node())
-                                    .map(node -> " on " + node)
-                                    .orElse("")
-                            + ": indexer-coordinator logs " + job.name()
-                            + ". To stop this run without a retry: indexer-coordinator release " + job.name()
-                            + " --force";
-                    findings.report(
-                            Problem.warning(kind(), job.name(), summary, remedy).withSince(started));
-                });
+                .ifPresent(limit -> findings.report(
+                        Problem.warning(kind(), job.name(), summary(job, run, limit), remedy(job, run, fleet))
+                                .withSince(started)));
+    }
+
+    private static String summary(JobStatus job, RunInfo run, Duration limit) {
+        String source = job.settings().policy().hungAfter().isPresent() ? " (hungAfter)" : ", half of its timeout";
+        return job.name() + " has been running " + (run.kind() == RunKind.EXEC ? "under exec " : "") + "on "
+                + run.node()
+                + " for more than " + TimeText.of(limit)
+                + job.lengths()
+                        .usual()
+                        .map(usual -> "; it usually takes " + TimeText.fine(usual))
+                        .orElse(source);
+    }
+
+    private static String remedy(JobStatus job, RunInfo run, FleetSnapshot fleet) {
+        String check = run.kind() == RunKind.EXEC
+                ? "Check the caller's log on " + run.node()
+                : "Check its output"
+                        + fleet.outputOnlyOn(run.node())
+                                .map(node -> " on " + node)
+                                .orElse("") + ": indexer-coordinator logs " + job.name();
+        return check + ". To stop this run without a retry: indexer-coordinator cancel " + job.name()
+                + ". If such runs are normal, set hungAfter";
     }
 }

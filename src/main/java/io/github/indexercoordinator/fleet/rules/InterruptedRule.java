@@ -3,12 +3,16 @@ package io.github.indexercoordinator.fleet.rules;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
-import io.github.indexercoordinator.lock.AtMostOnce;
-import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.AbandonedRun;
+import io.github.indexercoordinator.lock.Interruptions;
+import io.github.indexercoordinator.lock.Ledger;
 import java.time.Instant;
 
-/** A run with {@code onInterrupt: fail} was abandoned, so its work may be half done. */
+/** A run with {@code onInterrupt: fail} was abandoned and may be half done, or a run keeps being interrupted. */
 final class InterruptedRule extends JobRule {
+    /** A rolling restart can interrupt a run on one node and again on the next. */
+    private static final int TOO_MANY = 3;
+
     @Override
     public String kind() {
         return "interrupted";
@@ -16,16 +20,35 @@ final class InterruptedRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
-        if (AtMostOnce.lastFailureWasAbandoned(job.lock().ledger())) {
-            RunInfo.Failures failure = job.lastRun().failures();
-            findings.report(Problem.critical(
+        Ledger ledger = job.lock().ledger();
+        AbandonedRun.newest(ledger).ifPresent(run -> {
+            if (run.isOpenIn(ledger)) {
+                findings.report(abandoned(job, run));
+            }
+            if (run.at().plus(HealthReport.RECENT).isAfter(fleet.at())) {
+                findings.occurred(abandoned(job, run));
+            }
+        });
+        int times = Interruptions.of(ledger);
+        if (times >= TOO_MANY) {
+            findings.report(Problem.warning(
                             kind(),
                             job.name(),
-                            job.name() + " was interrupted on " + failure.node()
-                                    + " and is not repeated (onInterrupt: fail)",
-                            "Check what run " + failure.runId()
-                                    + " completed. To run the job again: indexer-coordinator trigger " + job.name())
-                    .withSince(Instant.ofEpochMilli(failure.since())));
+                            job.name() + " was interrupted " + times
+                                    + " times in a row, and starts from the beginning each time",
+                            "Check why the nodes restart or lose their leases: indexer-coordinator runs " + job.name()
+                                    + ". To stop it: indexer-coordinator cancel " + job.name())
+                    .withSince(Instant.ofEpochMilli(job.runs().startedAt())));
         }
+    }
+
+    private Problem abandoned(JobStatus job, AbandonedRun run) {
+        return Problem.critical(
+                        kind(),
+                        job.name(),
+                        job.name() + " was interrupted on " + run.node() + " and is not repeated (onInterrupt: fail)",
+                        "Check what run " + run.runId()
+                                + " completed. To run the job again: indexer-coordinator trigger " + job.name())
+                .withSince(run.at());
     }
 }

@@ -4,13 +4,18 @@ import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
-import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.DroppedTrigger;
+import io.github.indexercoordinator.lock.Suspensions;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A trigger was dropped during a store outage, and the job has not run since. Quiet: the outage was notified. */
+/** A pause or a store outage has dropped a trigger, and the job has not run since. */
 public final class MissedRunRule extends JobRule {
+    /** How long a trigger that an outage has dropped is shown. */
     public static final Duration SHOWN_FOR = Duration.ofHours(24);
+
+    /** Most jobs are triggered again soon after a pause, which makes up for the dropped trigger. */
+    private static final Duration NOTIFIED_AFTER_PAUSE = Duration.ofMinutes(15);
 
     @Override
     public String kind() {
@@ -19,6 +24,26 @@ public final class MissedRunRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
+        DroppedTrigger.outstanding(job.lock().ledger())
+                .ifPresentOrElse(
+                        at -> findings.report(droppedByPause(job, at, fleet.at())),
+                        () -> checkOutage(job, fleet, findings));
+    }
+
+    private Problem droppedByPause(JobStatus job, Instant at, Instant fleetTime) {
+        Instant notifyAt = Suspensions.pausesIn(job.lock().ledger()).deadline(at, NOTIFIED_AFTER_PAUSE);
+        String trigger = "indexer-coordinator trigger " + job.name();
+        return Problem.warning(
+                        kind(),
+                        job.name(),
+                        job.name() + " missed a run while it was paused, and has not run since",
+                        job.lock().pausedFor().isEmpty() ? trigger : "After the pause: " + trigger)
+                .withSince(at)
+                .withQuiet(fleetTime.isBefore(notifyAt));
+    }
+
+    /** Quiet, because the outage was notified. */
+    private void checkOutage(JobStatus job, FleetSnapshot fleet, Findings findings) {
         Instant missed = job.missedAt().orElse(Instant.EPOCH);
         for (Member node : fleet.liveNodes()) {
             Instant reported =
@@ -46,6 +71,6 @@ public final class MissedRunRule extends JobRule {
         return missed.plus(SHOWN_FOR).isAfter(now)
                 && missed.toEpochMilli()
                         > Math.max(job.runs().startedAt(), job.runs().endedAt())
-                && job.lock().holder().flatMap(Holder::run).isEmpty();
+                && job.lock().currentRun().isEmpty();
     }
 }

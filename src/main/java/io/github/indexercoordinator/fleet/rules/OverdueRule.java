@@ -1,20 +1,20 @@
 package io.github.indexercoordinator.fleet.rules;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.snapshot.Blockers;
 import io.github.indexercoordinator.fleet.snapshot.DueTime;
 import io.github.indexercoordinator.fleet.snapshot.Expectations;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
-import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** No run started when {@code schedule} or {@code expectEvery} called for one. */
@@ -44,15 +44,29 @@ final class OverdueRule extends JobRule {
                 .expectEvery()
                 .map(every -> "a run is expected every " + TimeText.of(every))
                 .orElse("its scheduled run did not start");
-        String check = settings.schedule().isPresent()
-                ? "Check that a node was running at that time"
-                : "Check the crontab line or program that triggers it";
+        Optional<String> blocker = new Blockers(fleet).of(job);
         findings.report(Problem.critical(
                         kind(),
                         job.name(),
-                        job.name() + " is overdue: " + expectation,
-                        check + ". To run it now: indexer-coordinator trigger " + job.name())
+                        job.name() + " is overdue: " + expectation
+                                + blocker.map(text -> "; it is blocked by " + text)
+                                        .orElse(""),
+                        remedy(job, blocker.isPresent()))
                 .withSince(job.due().orElseThrow().at()));
+    }
+
+    private static String remedy(JobStatus job, boolean blocked) {
+        if (job.lock().pausedFor().isPresent()) {
+            return "It is also paused. To run it: indexer-coordinator resume %1$s && indexer-coordinator trigger %1$s"
+                    .formatted(job.name());
+        }
+        if (blocked && job.lock().ledger().owed()) {
+            return "It starts when that has finished. If such waits are normal, raise its expectEvery";
+        }
+        String check = job.settings().schedule().isPresent()
+                ? "Check that a node was running at that time"
+                : "Check the crontab line or program that triggers it";
+        return check + ". To run it now: indexer-coordinator trigger " + job.name();
     }
 
     /** Whether this rule reports the job. */
@@ -60,22 +74,20 @@ final class OverdueRule extends JobRule {
         return isLate(job) && !hasOtherCause(job, fleet);
     }
 
+    /** Any holder other than the job's own run does not do the job's work. */
     private static boolean isLate(JobStatus job) {
         return job.due().filter(due -> job.readAt().isAfter(due.overdueAt())).isPresent()
-                && job.lock().pausedFor().isEmpty()
-                && job.lock().holder().filter(holder -> !isProgram(holder)).isEmpty();
+                && job.lock().currentRun().isEmpty();
     }
 
-    /** A program that merely holds the lock does not do the job's work. */
-    private static boolean isProgram(Holder holder) {
-        return holder.run().filter(run -> run.kind() == RunKind.HOLD).isPresent();
-    }
-
-    /** One incident yields one problem: an outage, a dead node or a long run in the group is reported as such. */
+    /** One incident yields one problem: an outage, a dead node or an endless lock is reported as such. */
     private static boolean hasOtherCause(JobStatus job, FleetSnapshot fleet) {
+        DueTime due = job.due().orElseThrow();
         if (!fleet.canLock()
                 || fleet.nodes().isEmpty()
-                || isRecovering(job.due().orElseThrow(), fleet)) {
+                || isRecovering(due, fleet)
+                || isDelayedByDeployment(job, due, fleet)
+                || BlockedRule.endlessExternalLock(job).isPresent()) {
             return true;
         }
         Predicate<Member> eligible = node -> job.settings().policy().nodes().matches(node.name());
@@ -83,8 +95,14 @@ final class OverdueRule extends JobRule {
             return !fleet.liveNodes().isEmpty();
         }
         Ledger ledger = job.lock().ledger();
-        boolean awaitsTakeover = ledger.last().tries() > 0;
-        return ledger.owed() && (awaitsTakeover || fleet.blockerOf(job).isPresent());
+        boolean awaitsTakeover = ledger.owed() && ledger.last().tries() > 0;
+        return awaitsTakeover && new Blockers(fleet).of(job).isEmpty();
+    }
+
+    /** A deployment stops the count as a pause does. A job that it holds back for an hour is reported as blocked. */
+    private static boolean isDelayedByDeployment(JobStatus job, DueTime due, FleetSnapshot fleet) {
+        return !job.readAt()
+                .isAfter(due.excusing(fleet.sharedLocks().deploymentPeriods()).overdueAt());
     }
 
     private static boolean isRecovering(DueTime due, FleetSnapshot fleet) {

@@ -2,8 +2,10 @@ package io.github.indexercoordinator.fleet.snapshot;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Schedule;
-import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.lock.DroppedTrigger;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.RunStats;
+import io.github.indexercoordinator.lock.Suspensions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -14,7 +16,7 @@ import java.util.Optional;
  * When a job's next run is expected.
  *
  * @param interval the expected time between two runs
- * @param grace how late the run may start; never longer than the interval
+ * @param grace how late the run may start
  */
 public record DueTime(Instant at, Duration interval, Duration grace) {
     private static final Duration MAX_GRACE = Duration.ofMinutes(5);
@@ -27,9 +29,17 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
         return at.plus(grace);
     }
 
-    /** Empty if the job has neither {@code expectEvery} nor {@code schedule}, or there is no time to count from. */
+    /** This due time for a job that could not start in these periods. */
+    public DueTime excusing(Suspensions periods) {
+        return new DueTime(at, interval, Duration.between(at, periods.deadline(at, grace)));
+    }
+
+    /**
+     * Empty if the job has neither {@code expectEvery} nor {@code schedule}, or there is no time to count from. A pause
+     * stops the count without resetting it.
+     */
     public static Optional<DueTime> of(
-            IndexerSettings job, RunStats runs, Pause pause, Optional<Expectation> expectation) {
+            IndexerSettings job, RunStats runs, Ledger ledger, Optional<Expectation> expectation) {
         if (Expectation.cadenceOf(job).isEmpty()
                 || expectation.filter(known -> !known.describes(job)).isPresent()) {
             return Optional.empty();
@@ -38,27 +48,41 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                 .filter(known -> known.changed() || runs.startedAt() == 0)
                 .map(known -> known.since().toEpochMilli())
                 .orElse(0L);
-        long resumedAt = Math.max(pause.since(), pause.until() / 1000);
-        long from = Math.max(runs.startedAt(), Math.max(configuredAt, resumedAt));
+        long from = Math.max(runs.startedAt(), configuredAt);
         if (from == 0) {
             return Optional.empty();
         }
-        DueTime due = after(Instant.ofEpochMilli(from), job);
+        Suspensions pauses = Suspensions.pausesIn(ledger);
+        DueTime due = after(Instant.ofEpochMilli(from), job, pauses);
         // Triggers that arrive during a run are skipped, so after a long run the count starts at its end.
         Instant ended = Instant.ofEpochMilli(runs.endedAt());
-        return Optional.of(ended.isAfter(due.at) ? after(ended, job) : due);
+        if (ended.isAfter(due.at)) {
+            due = after(ended, job, pauses);
+        }
+        // A trigger that a pause has dropped is reported as a missed run, so the job is overdue only after the next
+        // one.
+        Optional<Instant> dropped = DroppedTrigger.outstanding(ledger);
+        if (dropped.isPresent() && dropped.get().isBefore(due.overdueAt())) {
+            DueTime next = after(pauses.deadline(dropped.get(), Duration.ofMillis(1)), job, pauses);
+            due = next.overdueAt().isAfter(due.overdueAt()) ? next : due;
+        }
+        return Optional.of(due);
     }
 
-    private static DueTime after(Instant from, IndexerSettings job) {
+    private static DueTime after(Instant from, IndexerSettings job, Suspensions pauses) {
         Optional<Duration> every = job.policy().expectEvery();
         if (every.isPresent()) {
             Duration grace = every.get().toHours() >= 2 ? CLOCK_CHANGE.plus(MAX_GRACE) : MAX_GRACE;
-            return new DueTime(from.plus(every.get()), every.get(), Collections.min(List.of(every.get(), grace)));
+            return new DueTime(
+                            pauses.deadline(from, every.get()),
+                            every.get(),
+                            Collections.min(List.of(every.get(), grace)))
+                    .excusing(pauses);
         }
         Schedule schedule = job.schedule().orElseThrow();
         // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
         Instant slot = schedule.next(from.plusSeconds(30));
         Duration interval = Duration.between(slot, schedule.next(slot));
-        return new DueTime(slot, interval, Collections.min(List.of(interval, MAX_GRACE)));
+        return new DueTime(slot, interval, Collections.min(List.of(interval, MAX_GRACE))).excusing(pauses);
     }
 }

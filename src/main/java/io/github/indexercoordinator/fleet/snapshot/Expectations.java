@@ -27,6 +27,10 @@ public final class Expectations {
     private final SharedRecords records;
     private final Map<String, Expectation> byJob = new HashMap<>();
     private List<String> unreadable = List.of();
+
+    /** What the previous load had, for the case that a store has lost its records since. */
+    private Map<String, Expectation> remembered = Map.of();
+
     private Future<?> writes = Future.succeededFuture();
 
     public Expectations(SharedRecords records) {
@@ -44,6 +48,7 @@ public final class Expectations {
     public Future<?> load() {
         return records.contents(KIND).onSuccess(all -> {
             unreadable = all.unreadable();
+            remembered = Map.copyOf(byJob);
             byJob.clear();
             for (SharedRecord record : all.records()) {
                 JsonFields fields = new JsonFields(record.value());
@@ -74,8 +79,12 @@ public final class Expectations {
                 boolean changed = reloaded
                         || stored.isPresent()
                         || RunStats.stored(job.lock().ledger()).isPresent();
-                byJob.put(job.name(), new Expectation(cadence, now, changed));
-                JsonObject json = JsonObject.of("cadence", cadence, "since", now.toString(), "changed", changed);
+                Expectation expectation = Optional.ofNullable(remembered.get(job.name()))
+                        .filter(known -> known.describes(job.settings()))
+                        .orElse(new Expectation(cadence, now, changed));
+                byJob.put(job.name(), expectation);
+                JsonObject json = JsonObject.of(
+                        "cadence", cadence, "since", expectation.since().toString(), "changed", expectation.changed());
                 enqueue(() -> records.put(KIND, job.name(), json, KEPT));
             }
         }

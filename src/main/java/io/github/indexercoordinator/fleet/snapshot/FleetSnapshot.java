@@ -6,12 +6,13 @@ import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.members.NodeReport;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.records.SkippedRecord;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The state of the fleet as one node or command read it.
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param at by a lock store's clock
  * @param configuration the reader's configuration
  * @param database identifies the reader's MySQL database; empty if there is none or it is unknown
+ * @param sharedLocks the locks that belong to no single job
  * @param nodes empty if the heartbeats could not be read
  * @param observer the reading node's own report, which is available without a store; empty for a command
  * @param skipped the shared records that the reader could not read
@@ -29,6 +31,7 @@ public record FleetSnapshot(
         String database,
         List<StoreStatus> stores,
         List<JobStatus> jobs,
+        SharedLocks sharedLocks,
         Optional<Membership> nodes,
         Optional<NodeReport> observer,
         List<SkippedRecord> skipped) {
@@ -83,16 +86,9 @@ public record FleetSnapshot(
         return nodes.map(Membership::live).orElse(List.of());
     }
 
-    /** The running job whose group keeps this job from starting. */
-    public Optional<JobStatus> blockerOf(JobStatus job) {
-        List<String> groups = job.settings().groups();
-        if (groups.isEmpty() || job.lock().holder().isPresent()) {
-            return Optional.empty();
-        }
-        return jobs.stream()
-                .filter(other -> !Collections.disjoint(groups, other.settings().groups()))
-                .filter(other -> other.lock().holder().isPresent())
-                .findFirst();
+    /** The status of every job, group and deployment lock that was read. */
+    public Stream<LockStatus> locks() {
+        return Stream.concat(jobs.stream().map(JobStatus::lock), sharedLocks.byName().values().stream());
     }
 
     /** The node that has a run's output, if no Redis makes it available on every server. */

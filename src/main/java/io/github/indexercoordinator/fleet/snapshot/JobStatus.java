@@ -66,6 +66,6 @@ public record JobStatus(
 
     /** The usual duration of a run, and the limit after which it counts as hung. */
     public RunLengths lengths() {
-        return RunLengths.ofDurations(runs.durations(), settings.timeout());
+        return RunLengths.ofDurations(runs.durations(), settings);
     }
 }

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.link.RedisScript;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.StoredLedger;
+import io.github.indexercoordinator.lock.Suspensions;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
@@ -28,7 +29,7 @@ record PauseKey(long clock, String ledger, String value, long expiry, long previ
     static final RedisScript COPY = RedisScript.ofResource("/lua/copy-pause-key.lua");
 
     private static final int CHANGED = -1;
-    private static final long MICROS_PER_MINUTE = 60_000_000;
+
     private static final String UNKNOWN = "unknown";
 
     /** Whether a script's reply reports a change instead of the lock and ledger. */
@@ -58,17 +59,16 @@ record PauseKey(long clock, String ledger, String value, long expiry, long previ
     }
 
     private Ledger applyTo(Ledger stored) {
-        // A number from the clock also outranks pauses and resumptions that only another store knows.
-        int number = Math.max(stored.pause().number() + 1, (int) (clock / MICROS_PER_MINUTE));
+        long number = stored.pause().nextNumber(clock);
         if (expiry > 0) {
-            return stored.paused(toPause(number));
+            return Suspensions.replacePause(stored, toPause(number), clock);
         }
         boolean deletedEarly = stored.pause().until() == previousExpiry * 1000
                 && stored.pause().until() > clock;
-        return deletedEarly ? stored.paused(new Pause(number, 0, "", "", 0)) : stored;
+        return deletedEarly ? Suspensions.replacePause(stored, new Pause(number, 0, "", "", 0), clock) : stored;
     }
 
-    private Pause toPause(int number) {
+    private Pause toPause(long number) {
         Pause plain = new Pause(number, expiry * 1000, UNKNOWN, shortened(value), clock / 1000);
         try {
             if (!(Json.decodeValue(value) instanceof JsonObject json)) {

@@ -18,8 +18,7 @@ final class JobPolicyRulesTest {
     void abandonedRunIsOneProblem() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("onInterrupt: fail");
         fleet.running(Duration.ofSeconds(5), Duration.ofSeconds(55));
-        fleet.ledgerChange =
-                ledger -> ledger.ended(AtMostOnce.asFailure(ledger.last().ended("interrupted", "", 1), 1), true);
+        fleet.ledgerChange = ledger -> AtMostOnce.abandon(ledger, ledger.last().ended("interrupted", "", 1), 1);
 
         assertThat(fleet.problems()).isEqualTo("interrupted price");
     }
@@ -60,6 +59,7 @@ final class JobPolicyRulesTest {
                         fleet.database(),
                         fleet.stores(),
                         fleet.jobs(),
+                        fleet.sharedLocks(),
                         fleet.nodes().map(change),
                         fleet.observer(),
                         fleet.skipped()))

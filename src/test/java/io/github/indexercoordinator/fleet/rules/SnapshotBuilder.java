@@ -14,6 +14,7 @@ import io.github.indexercoordinator.fleet.snapshot.DueTime;
 import io.github.indexercoordinator.fleet.snapshot.Expectation;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
@@ -115,7 +116,7 @@ final class SnapshotBuilder {
         LockStatus lock =
                 new LockStatus("price", ledger, NOW.toEpochMilli() * 1000, Map.of("redis", holder), Map.of(), Map.of());
         JobStatus status = new JobStatus(
-                job, lock, runs, DueTime.of(job, runs, pause, expectation), Optional.empty(), Optional.empty());
+                job, lock, runs, DueTime.of(job, runs, ledger, expectation), Optional.empty(), Optional.empty());
         Membership members =
                 Membership.of(List.copyOf(nodes.values()), NOW, true).withSettings(settings);
         return new FleetSnapshot(
@@ -124,6 +125,7 @@ final class SnapshotBuilder {
                 "",
                 List.of(new StoreStatus("redis", false, Optional.empty(), storeError)),
                 List.of(storeError.isEmpty() ? status : JobStatus.unread(job, ledger)),
+                SharedLocks.UNKNOWN,
                 Optional.of(members).filter(known -> storeError.isEmpty()),
                 Optional.empty(),
                 List.of());

@@ -1,0 +1,68 @@
+package io.github.indexercoordinator.cli;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.run.Canceller;
+import io.github.indexercoordinator.run.Revoker;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code cancel}: stops a job's current run and drops its pending work. */
+@Command(
+        name = "cancel",
+        description = {
+            "Stops a job's current run, and drops its queued trigger and its pending retry.",
+            "The lock becomes free when the run's processes have exited. Later triggers run as usual; use pause to prevent that."
+        })
+final class CancelCommand extends Subcommand implements Callable<Integer> {
+    @Parameters(paramLabel = "JOB", description = "The job to cancel.")
+    private String job = "";
+
+    CancelCommand(CoordinatorCommand root) {
+        super(root);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        Configuration configuration = root.configuration();
+        String name = NamedIndexers.check(List.of(job), configuration).get(0);
+        try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
+            Canceller.Result result = session.ask(servers -> {
+                Revoker revoker = new Revoker(
+                        configuration,
+                        servers.operations(),
+                        new EventJson(configuration.node()),
+                        InstantSource.system());
+                return new Canceller(servers.operations(), revoker).cancel(name, Operator.of(configuration));
+            });
+            result.unavailable()
+                    .forEach((store, why) ->
+                            note(store + " is unavailable (" + why + "); repeat this command when it is back"));
+            say(name + ": " + describe(result));
+        }
+        return ExitCode.DONE.value();
+    }
+
+    private String describe(Canceller.Result result) {
+        List<String> done = new ArrayList<>();
+        result.stopped()
+                .ifPresent(stopped -> done.add(
+                        "stopping the run on " + stopped.event().holder().orElse("its node")));
+        if (result.droppedTrigger()) {
+            done.add("dropped the pending run");
+        }
+        if (result.droppedRetry()) {
+            done.add("dropped the pending retry");
+        }
+        return (done.isEmpty() ? "nothing to cancel" : String.join(", and ", done))
+                + result.otherHolder()
+                        .map(holder -> "; " + HolderText.who(holder)
+                                + " holds the lock for something other than this job's run."
+                                + " To revoke it: indexer-coordinator release " + job + " --force")
+                        .orElse("");
+    }
+}

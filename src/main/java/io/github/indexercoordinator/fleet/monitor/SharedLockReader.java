@@ -1,0 +1,65 @@
+package io.github.indexercoordinator.fleet.monitor;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
+import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.store.LedgerCache;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Reads the {@link SharedLocks} of a snapshot. Confined to one context. */
+final class SharedLockReader {
+    private final LedgerCache ledgers;
+
+    /** A store that loses the record of a failed deployment is no evidence of a successful one. */
+    private Ledger lastDeployment = Ledger.NONE;
+
+    SharedLockReader(LedgerCache ledgers) {
+        this.ledgers = ledgers;
+    }
+
+    /** Call it after reading the jobs. A free lock is read again at this age, or if a job may wait for it. Never fails. */
+    Future<SharedLocks> read(List<JobStatus> jobs, Duration idleMaxAge) {
+        List<IndexerSettings> waiting = jobs.stream()
+                .filter(SharedLockReader::mayWait)
+                .map(JobStatus::settings)
+                .toList();
+        Set<String> needed = waiting.isEmpty() ? Set.of() : Set.copyOf(SharedLocks.namesFor(waiting));
+        List<String> names =
+                SharedLocks.namesFor(jobs.stream().map(JobStatus::settings).toList());
+        return ledgers.read(
+                        names,
+                        cached -> cached.holder().isPresent() || needed.contains(cached.name())
+                                ? Duration.ZERO
+                                : idleMaxAge)
+                .map(entries -> {
+                    Map<String, LockStatus> read = new LinkedHashMap<>();
+                    entries.forEach((name, entry) -> {
+                        if (entry.status().succeeded()) {
+                            read.put(name, entry.status().result());
+                        }
+                    });
+                    read.computeIfPresent(Deployment.LOCK, (name, lock) -> withLastDeployment(lock));
+                    return new SharedLocks(read);
+                });
+    }
+
+    private static boolean mayWait(JobStatus job) {
+        boolean late =
+                job.due().filter(due -> job.readAt().isAfter(due.overdueAt())).isPresent();
+        return job.lock().currentRun().isEmpty()
+                && (late || job.lock().ledger().owed() || job.lock().holder().isPresent());
+    }
+
+    private LockStatus withLastDeployment(LockStatus lock) {
+        lastDeployment = lock.ledger().join(lastDeployment);
+        return lock.withLedger(lastDeployment);
+    }
+}

@@ -1,0 +1,80 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.event.RunOutcome;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The state of {@code exec --all}. It holds a lock of its own besides those of the jobs, and that lock's ledger records
+ * its runs. A deployment therefore changes no job's result, and it also holds back jobs that a reload adds meanwhile.
+ *
+ * @param lock the status of {@link #LOCK}
+ */
+public record Deployment(LockStatus lock) {
+    /** No job or group can have this name. */
+    public static final String LOCK = "#deployment";
+
+    /** The newest failure before the last deployment. */
+    private static final LedgerField<Failure> EARLIER_FAILURE =
+            new LedgerField<>("failure", Failure::toJson, Failure::fromJson);
+
+    /**
+     * A deployment that did not succeed.
+     *
+     * @param at when it ended, or when it started if it died
+     * @param outcome empty if it died without recording one
+     * @param superseded whether a later deployment has succeeded
+     */
+    public record Failure(String node, Instant at, String outcome, boolean superseded) {
+        private JsonObject toJson() {
+            return JsonObject.of("node", node, "at", at.toEpochMilli(), "outcome", outcome, "superseded", superseded);
+        }
+
+        private static Failure fromJson(JsonObject json) {
+            return new Failure(
+                    json.getString("node", ""),
+                    Instant.ofEpochMilli(json.getLong("at")),
+                    json.getString("outcome", ""),
+                    json.getBoolean("superseded"));
+        }
+    }
+
+    /** The newest deployment that did not succeed, however long ago. */
+    public Optional<Failure> newestFailure() {
+        return isRunning() ? earlierFailure(lock.ledger()) : failureOfEnded(lock.ledger());
+    }
+
+    /** When the last deployment held the locks. Empty if it died, because nothing records when. */
+    public Optional<Suspensions.Period> period() {
+        RunInfo run = lock.ledger().last().info();
+        long end = isRunning() ? lock.clock() / 1000 : run.endedAt();
+        return end == 0 ? Optional.empty() : Optional.of(Suspensions.Period.ofMillis(run.startedAt(), end));
+    }
+
+    private boolean isRunning() {
+        return lock.holder().isPresent() && lock.ledger().last().info().endedAt() == 0;
+    }
+
+    /** Keeps the newest failure, before the next deployment replaces the last one in the ledger. */
+    static Ledger archiveLast(Ledger ledger) {
+        return failureOfEnded(ledger)
+                .map(failure -> ledger.with(EARLIER_FAILURE, ledger.fence(), failure))
+                .orElse(ledger);
+    }
+
+    private static Optional<Failure> failureOfEnded(Ledger ledger) {
+        RunInfo run = ledger.last().info();
+        if (run.startedAt() == 0 || run.neverStarted()) {
+            return earlierFailure(ledger);
+        }
+        Instant at = Instant.ofEpochMilli(Math.max(run.startedAt(), run.endedAt()));
+        return run.outcome().equals(RunOutcome.SUCCEEDED.label())
+                ? earlierFailure(ledger).map(old -> new Failure(old.node, old.at, old.outcome, /* superseded= */ true))
+                : Optional.of(new Failure(run.node(), at, run.outcome(), /* superseded= */ false));
+    }
+
+    private static Optional<Failure> earlierFailure(Ledger ledger) {
+        return ledger.get(EARLIER_FAILURE).map(LedgerField.Tagged::value);
+    }
+}

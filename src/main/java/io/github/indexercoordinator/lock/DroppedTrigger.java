@@ -1,0 +1,29 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Records that a pause has dropped a trigger. The record is outstanding until the job's next run starts. */
+public final class DroppedTrigger {
+    private static final LedgerField<Instant> FIELD = new LedgerField<>(
+            "dropped", at -> JsonObject.of("at", at.toEpochMilli()), json -> Instant.ofEpochMilli(json.getLong("at")));
+
+    private DroppedTrigger() {}
+
+    /** When a pause first dropped a trigger since the job's last run started. */
+    public static Optional<Instant> outstanding(Ledger ledger) {
+        return ledger.get(FIELD)
+                .map(LedgerField.Tagged::value)
+                .filter(at -> at.toEpochMilli() > RunStats.of(ledger).startedAt());
+    }
+
+    /** Records a drop at a time in µs. An outstanding record stays, so a long pause causes one write. */
+    static Ledger record(Ledger ledger, long clock) {
+        if (outstanding(ledger).isPresent()) {
+            return ledger;
+        }
+        long at = Math.max(clock / 1000, RunStats.of(ledger).startedAt() + 1);
+        return ledger.withNewest(FIELD, clock, Instant.ofEpochMilli(at));
+    }
+}

@@ -1,0 +1,32 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.json.JsonObject;
+
+/** Counts how often a job's pending run has started again after an interruption. Only settling the run resets it. */
+public final class Interruptions {
+    private static final LedgerField<Integer> FIELD = new LedgerField<>(
+            "interruptions", count -> JsonObject.of("count", count), json -> json.getInteger("count"));
+
+    private Interruptions() {}
+
+    /** The consecutive interruptions of the pending run; 0 if there is none. */
+    public static int of(Ledger ledger) {
+        return ledger.get(FIELD)
+                .filter(count -> count.fence() > ledger.settled())
+                .map(LedgerField.Tagged::value)
+                .orElse(0);
+    }
+
+    /** Adds one to the ledger of a grant if its run repeats a run that had started. */
+    static Ledger count(Ledger before, Ledger granted) {
+        RunInfo previous = before.last().info();
+        boolean repeats = granted.last()
+                        .info()
+                        .previousRun()
+                        .equals(OwnerToken.runId(before.last().token()))
+                && previous.countsAsResult();
+        return repeats && !before.last().token().isEmpty()
+                ? granted.with(FIELD, granted.fence(), of(before) + 1)
+                : granted;
+    }
+}

@@ -1,0 +1,76 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Limits a ledger to its newest trigger ids. The fencing token that an id wants gives its age, except that all ids
+ * which one run covers want the same token. Their order of arrival is stored in a field.
+ */
+final class TriggerIds {
+    static final int MAX = 50;
+
+    /** Enough digits of an id's key to tell it from the others. A collision only changes which id is dropped. */
+    private static final int DIGITS = 6;
+
+    private static final LedgerField<List<String>> ORDER = new LedgerField<>(
+            "idOrder",
+            keys -> JsonObject.of("keys", String.join(" ", keys)),
+            json -> List.of(json.getString("keys").split(" ", -1)));
+
+    private TriggerIds() {}
+
+    /** Adds ids at a time in µs. The map's iteration order is their order of arrival. */
+    static Ledger add(Ledger ledger, Map<String, Long> arrived, long clock) {
+        if (ledger.ids().entrySet().containsAll(arrived.entrySet())) {
+            return ledger;
+        }
+        Map<String, Long> all = new HashMap<>(ledger.ids());
+        arrived.forEach((key, want) -> all.merge(key, want, Math::max));
+        if (Set.copyOf(all.values()).size() == all.size()) {
+            return ledger.withIds(newest(all, ledger.fields()));
+        }
+        List<String> order = new ArrayList<>(orderIn(ledger.fields()));
+        arrived.keySet().forEach(key -> order.add(abbreviated(key)));
+        List<String> kept = newestKeys(all, order);
+        all.keySet().retainAll(kept);
+        return ledger.withIds(all)
+                .withNewest(
+                        ORDER, clock, kept.stream().map(TriggerIds::abbreviated).toList());
+    }
+
+    /** The ids to keep, given the fields of their ledger. */
+    static Map<String, Long> newest(Map<String, Long> ids, Map<String, LedgerField.Stored> fields) {
+        return ids.size() <= MAX
+                ? ids
+                : newestKeys(ids, orderIn(fields)).stream().collect(Collectors.toMap(key -> key, ids::get));
+    }
+
+    /** Oldest first. */
+    private static List<String> newestKeys(Map<String, Long> ids, List<String> order) {
+        return ids.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue()
+                        .thenComparingInt(id -> order.lastIndexOf(abbreviated(id.getKey())))
+                        .thenComparing(Map.Entry.comparingByKey()))
+                .skip(Math.max(0, ids.size() - MAX))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static List<String> orderIn(Map<String, LedgerField.Stored> fields) {
+        return Optional.ofNullable(fields.get(ORDER.name()))
+                .flatMap(ORDER::decode)
+                .map(LedgerField.Tagged::value)
+                .orElse(List.of());
+    }
+
+    private static String abbreviated(String key) {
+        return key.substring(0, Math.min(key.length(), DIGITS));
+    }
+}
