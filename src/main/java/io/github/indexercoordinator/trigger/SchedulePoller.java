@@ -1,0 +1,70 @@
+package io.github.indexercoordinator.trigger;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.trigger.SlotWatch.Sight;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a trigger for each schedule slot that has come. Every node does so with the id that {@code trigger --slot}
+ * gives, so a slot has one run, on whichever node is up. Not thread-safe.
+ */
+public final class SchedulePoller {
+    static final String SOURCE = "schedule";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SchedulePoller.class);
+    private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
+
+    private final LiveConfiguration live;
+    private final Consumer<Trigger> triggers;
+    private Map<ScheduledJob, SlotWatch> watches = Map.of();
+    private Instant lastPoll;
+
+    private record ScheduledJob(String id, Schedule schedule) {}
+
+    /** @param start slots up to and including this time are not triggered */
+    public SchedulePoller(LiveConfiguration live, Consumer<Trigger> triggers, Instant start) {
+        this.live = live;
+        this.triggers = triggers;
+        lastPoll = start;
+    }
+
+    /** Triggers the slots that have come since the previous poll. */
+    public void poll(Instant now) {
+        updateWatches();
+        lastPoll = now;
+        watches.forEach((job, watch) -> watch.look(now).ifPresent(sight -> act(job.id(), sight)));
+    }
+
+    /** A new or changed schedule is watched from the previous poll, so no slot falls between two configurations. */
+    private void updateWatches() {
+        Map<ScheduledJob, SlotWatch> current = new LinkedHashMap<>();
+        for (IndexerSettings settings : live.jobs().values()) {
+            settings.schedule().ifPresent(schedule -> {
+                ScheduledJob job = new ScheduledJob(settings.id(), schedule);
+                SlotWatch watch = watches.get(job);
+                current.put(job, watch == null ? new SlotWatch(schedule, lastPoll) : watch);
+            });
+        }
+        watches = current;
+    }
+
+    private void act(String indexer, Sight sight) {
+        if (sight instanceof Sight.Come come) {
+            triggers.accept(new Trigger(indexer, Optional.of(SLOT.id(come.slot())), SOURCE).heardByAll());
+        } else if (sight instanceof Sight.Missed missed) {
+            LOG.atWarn()
+                    .addKeyValue("indexer", indexer)
+                    .addKeyValue("slot", SLOT.id(missed.first()))
+                    .log("this node missed a scheduled time because it was suspended or its clock jumped");
+        }
+    }
+}
