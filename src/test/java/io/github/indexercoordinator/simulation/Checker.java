@@ -144,9 +144,15 @@ final class Checker {
             findings.note("overlap, for a clock was set");
         } else if (!common) {
             findings.note("overlap in different stores");
+        } else if (!forgot && servers.stream().anyMatch(server -> lostInUnknownRestart(first, second, server))) {
+            findings.note("overlap, for a node started after a restart of Redis");
         } else {
             findings.note(forgot ? "overlap, for a store forgot" : "FAULT overlap");
         }
+    }
+
+    private boolean lostInUnknownRestart(Command first, Command second, Server server) {
+        return !second.node.link(server).knowsOfRestart() && tenures.since(first, server, server.forgotAt);
     }
 
     private boolean grantedByMysql(Command run) {

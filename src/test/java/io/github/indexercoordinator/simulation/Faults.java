@@ -113,6 +113,9 @@ final class Faults {
     }
 
     private void restart(Server server, long time) {
+        if (server.downUntil <= world.now()) {
+            nodes.forEach(node -> node.link(server).connectedBeforeRestart = true);
+        }
         server.downUntil = world.now() + time;
         if (server.announces) {
             server.startedAt = server.downUntil;
@@ -120,6 +123,10 @@ final class Faults {
             if (world.chance(0.5)) {
                 server.forget(world.chance(0.7));
             }
+        }
+        // Random faults rarely start a node just after Redis, as the reboot of a server that runs both does.
+        if (fleet.defaults() && world.chance(0.5)) {
+            kill(nodes.get(0), time + world.upTo(500 * MS));
         }
     }
 

@@ -32,6 +32,8 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis"),
             of("redis,queue"),
             of("redis,exec,resume"),
+            of("redis,defaults"),
+            of("redis,queue,exec,defaults"),
             of("mysql"),
             of("mysql,queue"),
             of("redis+mysql"),
@@ -120,6 +122,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether every fault splits the network, so that each node reaches one store only. */
     boolean splits() {
         return name.contains("split");
+    }
+
+    /** Whether {@code redis.waitAfterStart} is off, as it is by default. */
+    boolean defaults() {
+        return name.contains("defaults");
     }
 
     /** Whether nodes drain and restart instead of crashing. */

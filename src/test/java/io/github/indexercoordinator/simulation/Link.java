@@ -16,6 +16,8 @@ final class Link implements LockStore {
     long slowUntil;
     long slowness;
     double losses;
+    /** Whether the node, in its current life, had reached the server before the server last stopped. */
+    boolean connectedBeforeRestart;
 
     private final World world;
     private final Node node;
@@ -43,10 +45,14 @@ final class Link implements LockStore {
         return server.announces;
     }
 
-    /** As with {@code redis.waitAfterStart}: a node also knows of restarts from before its own start. */
     @Override
     public Duration age() {
-        return Duration.ofMillis(server.age() / MS);
+        return knowsOfRestart() ? Duration.ofMillis(server.age() / MS) : FOREVER;
+    }
+
+    /** Only with {@code redis.waitAfterStart} does a node know of a restart from before its first connection. */
+    boolean knowsOfRestart() {
+        return !node.fleet.defaults() || connectedBeforeRestart;
     }
 
     @Override

@@ -137,6 +137,7 @@ final class Node {
         dead = false;
         draining = false;
         life++;
+        links.forEach(link -> link.connectedBeforeRestart = false);
         Map<String, JobWorker> made = new HashMap<>();
         RunResources resources = resources();
         for (String indexer : Schedule.INDEXERS) {
@@ -361,7 +362,7 @@ final class Node {
         after(world.upTo(800 * MS), () -> subscribe(server, attempt));
     }
 
-    private Link link(Server server) {
+    Link link(Server server) {
         return links.stream()
                 .filter(link -> link.server() == server)
                 .findFirst()

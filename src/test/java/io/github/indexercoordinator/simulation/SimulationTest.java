@@ -14,9 +14,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SimulationTest {
     private static final int FIRST_SCHEDULES = 50;
     private static final int SCHEDULES = 2_000;
+    private static final String RESTART_OVERLAP = "overlap, for a node started after a restart of Redis";
 
     /** Documented exceptions must stay rare: at most this many per 100 schedules. */
-    private static final Map<String, Integer> CEILINGS = Map.of("overlap", 6, "trigger lost", 2, "fence not larger", 1);
+    private static final Map<String, Integer> CEILINGS = Map.of("overlap", 6, RESTART_OVERLAP, 1, "trigger lost", 2, "fence not larger", 1);
 
     static List<Fleet> fleets() {
         return Fleet.ALL;
