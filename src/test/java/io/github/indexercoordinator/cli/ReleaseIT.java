@@ -19,7 +19,7 @@ final class ReleaseIT extends OneRedis {
         site.probe.tell("set", KEY, WEB2, "PX", 60_000);
         String said = done("release price --force");
         assertTrue(said.startsWith("price is held by web2; its lease expires in "), said);
-        assertTrue(said.contains("revoked: web2 stops the run at its next heartbeat"), said);
+        assertTrue(said.contains("revoked: web2 stops the run without a retry"), said);
         String token = site.probe.tell("get", KEY);
         assertEquals("revoked:" + WEB2, token);
         long left = Long.parseLong(site.probe.tell("pttl", KEY));
@@ -79,7 +79,7 @@ final class ReleaseIT extends OneRedis {
         Spoken spoken = exec.get(20, TimeUnit.SECONDS);
         assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("the lease is lost (revoked)"), spoken.err());
-        assertTrue(site.probe.tell("get", KEY).startsWith("revoked:"));
+assertEquals("null", site.probe.tell("get", KEY), "the lock is free once the processes have exited");
     }
 
     @Test

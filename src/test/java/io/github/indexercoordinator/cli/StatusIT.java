@@ -169,9 +169,9 @@ final class StatusIT extends OneRedis {
         lock("price", OWNER);
         String text = done("status");
         assertTrue(
-                text.startsWith("price has been running on web2 for more than 2 min 40 s; it usually takes 50 s"),
+                text.startsWith("price has been running on web2 for more than 15 min; it usually takes 50 s"),
                 text);
-        assertTrue(text.contains("release price --force"), text);
+        assertThat(text).contains("indexer-coordinator cancel price");
     }
 
     @Test
@@ -368,11 +368,12 @@ final class StatusIT extends OneRedis {
         site = new OperationsSite(directory, "price: { group: catalog }, stock: { group: catalog }");
         begun(Duration.ofSeconds(30));
         lock("price", OWNER);
-        JsonObject asked =
-                new JsonObject().put("trigger", "t-7").put("source", "cli").put("at", System.currentTimeMillis());
-        site.probe.remember("stock", new JsonObject().put("wanted", 1).put("next", asked));
+lock("group.catalog", OWNER);
+JsonObject asked =
+new JsonObject().put("trigger", "t-7").put("source", "cli").put("at", System.currentTimeMillis());
+site.probe.remember("stock", new JsonObject().put("wanted", 1).put("next", asked));
         String text = done("status");
-        assertTrue(text.matches("(?s).*stock +waiting .*; t-7 queued for [0-9]+ s, behind price\n.*"), text);
+        assertTrue(text.matches("(?s).*stock +waiting .*; t-7 queued for [0-9]+ s, behind price on web2 \\(group catalog\\)\n.*"), text);
         assertThat(done("status stock")).contains("behind price").doesNotContain("running  web2");
     }
 

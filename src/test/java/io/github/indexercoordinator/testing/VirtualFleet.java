@@ -68,14 +68,21 @@ public final class VirtualFleet {
     public void start(String yaml, String... names) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\n" + yaml);
         for (String name : names) {
-            ConfigurationLoader loader =
-                    new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, (root, discover) -> {
-                        throw new InstallationException("there is no Magento in this test");
-                    });
-            nodes.put(name, new VirtualNode(loader.load(file)));
-        }
-        advanceSeconds(1);
-    }
+nodes.put(name, new VirtualNode(load(file, name)));
+}
+advanceSeconds(1);
+}
+
+/** The configuration of the last {@link #start}, as a process with this node name loads it. */
+public Configuration configuration(String name) throws Exception {
+return load(folder.resolve("c.yaml"), name);
+}
+
+private Configuration load(Path file, String name) throws Exception {
+return new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, (root, discover) -> {
+throw new InstallationException("there is no Magento in this test");
+}).load(file);
+}
 
     /** None of the node's timers fires any more. */
     public void kill(String node) {
@@ -116,7 +123,10 @@ public final class VirtualFleet {
         commands.get(run).exit(code);
     }
 
-    /** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
+    /** The command at this index of {@link #runs()}. */
+public ScriptedLauncher.Command command(int run) { return commands.get(run); }
+
+/** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
     public void lockBriefly(String job, String program) {
         LockStatus status = operations().status(job).result();
         LockObservation free = new LockObservation(false, false, status.clock(), time.now());
@@ -139,7 +149,9 @@ public final class VirtualFleet {
         return time;
     }
 
-    public SilenceableStore store() {
+    public InstantSource wallClock() { return wallClock; }
+
+public SilenceableStore store() {
         return store;
     }
 
@@ -200,8 +212,7 @@ public final class VirtualFleet {
                     random,
                     configuration::lockKey,
                     configuration.triggers().remember(),
-                    /* hears= */ false,
-                    0,
+                    /* hears= */ false, configuration.maxRuns(),
                     new RunOutputs(time),
                     line -> line,
                     Optional.empty(),

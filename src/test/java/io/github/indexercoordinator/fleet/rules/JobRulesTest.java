@@ -48,13 +48,13 @@ final class JobRulesTest {
     }
 
     @Test
-    void pausedAndJustResumedJobsAreNotOverdue() throws Exception {
+    void pauseCountsOnlyIfItStartedBeforeTheJobWasOverdue() throws Exception {
         SnapshotBuilder fleet = overdue();
-        fleet.pause = new Pause(1, NOW.plusSeconds(60).toEpochMilli() * 1000, "ops", "", 0);
+        long until = NOW.plusSeconds(60).toEpochMilli() * 1000;
+        fleet.pause = new Pause(1, until, "ops", "", NOW.minus(Duration.ofMinutes(59)).toEpochMilli());
         assertThat(fleet.problems()).isEmpty();
-        fleet.pause = new Pause(2, 0, "", "", NOW.minusSeconds(90).toEpochMilli());
-        assertThat(fleet.problems()).isEmpty();
-        fleet.pause = new Pause(2, 0, "", "", NOW.minusSeconds(130).toEpochMilli());
+
+        fleet.pause = new Pause(1, until, "ops", "", NOW.minus(Duration.ofMinutes(57)).toEpochMilli());
         assertThat(fleet.problems()).isEqualTo("overdue price");
     }
 
@@ -111,7 +111,7 @@ final class JobRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"79, 55, ''", "81, 55, hung price", "600, 55, hung price", "600, 10, ''"})
+    @CsvSource({"899, 55, ''", "901, 55, hung price", "1800, 55, hung price", "1800, 10, ''"})
     void longRunOfALiveHolderIsHungAndNeverOverdue(int seconds, int leaseLeft, String expected) throws Exception {
         SnapshotBuilder fleet = overdue();
         fleet.running(Duration.ofSeconds(seconds), Duration.ofSeconds(leaseLeft));
@@ -158,4 +158,13 @@ final class JobRulesTest {
         assertThat(fleet.problems()).isEmpty();
         assertThat(fleet.build().jobs().get(0).lock().state()).isEqualTo(LockStatus.State.WAITING);
     }
+
+
+@Test
+void grantThatNeverStartedIsNotARun() throws Exception {
+SnapshotBuilder fleet = overdue();
+fleet.grantRetracted(Duration.ofSeconds(20));
+
+assertThat(fleet.problems()).isEqualTo("overdue price");
+}
 }

@@ -1,0 +1,36 @@
+package io.github.indexercoordinator.fleet.monitor;
+
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.fleet.rules.HealthRules;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import java.time.Duration;
+
+/** Lets a simulation run a node's monitoring rounds without {@link FleetMonitor}, which needs Vert.x. */
+public final class PollerBridge {
+    private static final Duration MAX_AGE = Duration.ofSeconds(20);
+
+    private final FleetPoller poller;
+
+    public PollerBridge(LiveConfiguration live, FleetSources sources, LocalNode node, BootClock clock) {
+        poller = new FleetPoller(live, sources, node, clock);
+    }
+
+    public Future<HealthReport> evaluate() {
+        return poller.poll(MAX_AGE).map(HealthRules::evaluate);
+    }
+
+    public void storesChanged() {
+        poller.storesChanged();
+    }
+
+    public void triggerDropped(String job) {
+        poller.triggerDropped(job);
+    }
+
+    public Future<?> leave() {
+        return poller.leave();
+    }
+}
