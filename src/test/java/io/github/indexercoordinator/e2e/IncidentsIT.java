@@ -103,8 +103,7 @@ final class IncidentsIT {
     private static void jobHangs(MonitoredFleet fleet) throws Exception {
         fleet.awaitProblem("hung", "erp_sync", "has been running on web2");
 
-        assertThat(fleet.command("release", "erp_sync", "--force").exitCode()).isZero();
-        assertThat(fleet.command("status").text()).containsPattern("erp_sync +stopping +web2");
+        assertThat(fleet.command("cancel", "erp_sync").text()).contains("stopping the run on web2");
         fleet.awaitResolved("hung", "erp_sync");
     }
 

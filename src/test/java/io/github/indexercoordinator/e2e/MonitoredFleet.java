@@ -94,7 +94,7 @@ final class MonitoredFleet implements AutoCloseable {
                 defaults: { command: ["true"], directory: "%s" }
                 indexers:
                   invoices: { command: [sh, -c, "test -e fixed || { cat error.txt; exit 1; }"] }
-                  erp_sync: { command: [sh, -c, "while test -e stuck; do sleep 1; done"] }
+                  erp_sync: { command: [sh, -c, "while test -e stuck; do sleep 1; done"], hungAfter: 1m }
                   sitemap: { directory: "%s" }
                   stock: { expectEvery: 25s }
                 """.formatted(storeSettings, site.folder(), file(node));

@@ -34,7 +34,7 @@ final class RevokeIT {
     }
 
     @Test
-    void theHolderEndsItsRunAndKeepsTheOthersOutUntilItsLeaseWouldHaveEnded() throws Exception {
+    void revokedLockIsFreeOnceTheHoldersProcessesHaveExited() throws Exception {
         fleet.trigger("price", "t-1");
         Node holder = fleet.holder("price");
         Command command = holder.command("price");
@@ -42,9 +42,10 @@ final class RevokeIT {
         revoke(other(holder));
         assertEquals("revoked", holder.events().first("lock-lost", "price").getString("cause"));
         answer(command.stopped());
-        command.exit(143);
-        assertEquals("lock-lost", holder.events().first("released", "price").getString("outcome"));
-        assertTrue(fleet.probe().tell("get", KEY).startsWith("revoked:"), "the tombstone is gone before its time");
+assertTrue(fleet.probe().tell("get", KEY).startsWith("revoked:"), "the command is still running");
+command.exit(143);
+assertEquals("lock-lost", holder.events().first("released", "price").getString("outcome"));
+assertEquals("null", fleet.probe().tell("get", KEY));
         nobodyRunsItOnceTheLockIsFree();
     }
 
