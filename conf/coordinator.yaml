@@ -169,6 +169,8 @@ defaults:
   directory: /var/www/html
   env: {}
   timeout: 12h
+  # Report a run as hung after this time. auto: twice the longest recent success, at least 15m. 0s: never.
+  hungAfter: auto
   waitForChildren: 5s
   # skip or queue
   whenBusy: skip
@@ -209,6 +211,7 @@ indexers:
   #  directory: /var/www/html
   #  env: { MAGE_INDEXER_THREADS_COUNT: "4" }
   #  timeout: 2h
+  #  hungAfter: 1h
   #  waitForChildren: 5s
   #  whenBusy: queue
   #  onInterrupt: repeat

@@ -76,7 +76,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.indexer }} has run for {{ $value | humanizeDuration }}, three times as long as usual"
-          description: "Read its output: indexer-coordinator status {{ $labels.indexer }}. To stop it: indexer-coordinator release {{ $labels.indexer }} --force"
+          description: "Read its output: indexer-coordinator status {{ $labels.indexer }}. To stop it: indexer-coordinator cancel {{ $labels.indexer }}"
 
       - alert: IndexerNoSuccess
         # Adjust: one day. It must exceed your longest schedule interval.

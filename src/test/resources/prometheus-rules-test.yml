@@ -22,7 +22,7 @@ tests:
       - { eval_time: 25m, alertname: IndexerStoreDown, exp_alerts: [{ exp_labels: { severity: critical, store: redis, instance: web1 }, exp_annotations: { summary: "web1 cannot reach redis", description: "Check the store and the network: indexer-coordinator doctor" } }] }
       - { eval_time: 9m, alertname: IndexerStoreDown, exp_alerts: [] }
       - { eval_time: 29m, alertname: IndexerRunOverdue, exp_alerts: [] }
-      - { eval_time: 40m, alertname: IndexerRunOverdue, exp_alerts: [{ exp_labels: { severity: warning, indexer: price }, exp_annotations: { summary: "price has run for 40m 0s, three times as long as usual", description: "Read its output: indexer-coordinator status price. To stop it: indexer-coordinator release price --force" } }] }
+      - { eval_time: 40m, alertname: IndexerRunOverdue, exp_alerts: [{ exp_labels: { severity: warning, indexer: price }, exp_annotations: { summary: "price has run for 40m 0s, three times as long as usual", description: "Read its output: indexer-coordinator status price. To stop it: indexer-coordinator cancel price" } }] }
       - { eval_time: 10m, alertname: IndexerNoSuccess, exp_alerts: [{ exp_labels: { severity: warning, indexer: price }, exp_annotations: { summary: "price has not succeeded for 1d 1h 10m 0s", description: "For the cause: indexer-coordinator contention price" } }] }
       - { eval_time: 20m, alertname: IndexerNeverSucceeded, exp_alerts: [] }
       - { eval_time: 40m, alertname: IndexerNeverSucceeded, exp_alerts: [{ exp_labels: { severity: warning, indexer: stock }, exp_annotations: { summary: "stock has run 2 times, and never succeeded", description: "Read its output: indexer-coordinator logs stock" } }] }

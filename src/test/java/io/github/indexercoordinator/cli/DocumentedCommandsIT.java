@@ -83,7 +83,7 @@ final class DocumentedCommandsIT {
                 read -r -t 10 answer <&3
                 echo "$answer"
                 [[ $answer == *' 200 '* ]]""".formatted(site.node("web1").port()));
-        for (String work : List.of("programs/php", "bin/magento", "switch-and-upgrade")) {
+        for (String work : List.of("programs/php", "bin/magento", "deploy")) {
             program(site.folder().resolve(work), "true");
         }
         return folder;
