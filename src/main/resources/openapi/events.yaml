@@ -51,6 +51,11 @@ RunEventHeader:
     fence: { type: integer, format: int64, description: "The fencing token, which grows with every run." }
     triggerId: { type: [string, "null"] }
     source: { type: string }
+    scope:
+      type: string
+      description: >-
+        Present if the run is no job's result: several for an exec of several jobs or a group, and all for exec --all.
+        `indexer` is then the first of the locks.
     locks: { type: array, items: { type: string } }
     stores: { type: array, items: { type: string } }
 
@@ -122,7 +127,7 @@ QueuedEvent:
   required: [event, reason, since]
   properties:
     event: { type: string, const: queued }
-    reason: { type: string, description: "held, group, nodes, max-runs, draining or recovery." }
+    reason: { type: string, description: "held, group, deployment, nodes, max-runs, draining or recovery." }
     since:
       type: integer
       format: int64
@@ -139,7 +144,7 @@ LockLostEvent:
     cause: { type: string, description: "expired, taken, missing, revoked or stores-silent." }
 
 LockRevokedEvent:
-  description: An operator revoked a lock.
+  description: An operator revoked a lock or cancelled a run.
   type: object
   allOf:
     - $ref: "#/components/schemas/EventHeader"

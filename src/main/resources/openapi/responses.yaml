@@ -41,10 +41,14 @@ PauseRequest:
 
 PauseResult:
   type: object
-  required: [indexer, paused]
+  required: [indexer, paused, missedAt]
   properties:
     indexer: { type: string }
     paused: { oneOf: [{ $ref: "#/components/schemas/Pause" }, { type: "null" }] }
+    missedAt:
+      type: [string, "null"]
+      format: date-time
+      description: When a pause first dropped a trigger since the job's last run started.
 
 Pause:
   type: object
@@ -54,6 +58,18 @@ Pause:
     reason: { type: string }
     since: { type: [string, "null"], format: date-time }
     remainingMs: { type: integer, format: int64 }
+
+Cancellation:
+  type: object
+  required: [indexer, stoppedOn, droppedTrigger, droppedRetry, stillHeld]
+  properties:
+    indexer: { type: string }
+    stoppedOn: { type: [string, "null"], description: The node whose run is being stopped; null if there was no run. }
+    droppedTrigger: { type: boolean, description: Whether a pending run was dropped. }
+    droppedRetry: { type: boolean, description: Whether a pending retry was dropped. }
+    stillHeld:
+      type: boolean
+      description: "Whether something other than the job's own run keeps the lock, such as a deployment."
 
 Revocation:
   type: object
@@ -93,6 +109,10 @@ LastRun:
     fence: { type: integer, format: int64 }
     triggerId: { type: [string, "null"] }
     source: { type: string }
+    scope:
+      type: string
+      description: >-
+        Present if the run is no job's result: several for an exec of several jobs or a group, and all for exec --all.
     attempt: { type: integer, format: int64 }
     startedAt: { type: [string, "null"], format: date-time }
     outcome: { type: [string, "null"], description: Null while the run is in progress or if its node died. }
@@ -175,7 +195,8 @@ JobDetails:
   required: [node]
   properties:
     node: { type: string }
-    done: { type: boolean, description: "Whether the run for `triggerId` has completed, with any outcome." }
+    done: { type: boolean, description: "Whether the run for `triggerId` has completed with any outcome, or was cancelled." }
+    cancelledBy: { type: [string, "null"], description: "The operator who cancelled the trigger `triggerId`." }
 
 Status:
   type: object
@@ -203,9 +224,11 @@ Problem:
   properties:
     kind:
       type: string
-      description: "For example failing, hung, overdue, node-gone, no-nodes, store-down or config-mismatch."
+      description: >-
+        For example failing, hung, overdue, blocked, missed-run, interrupted, killed-children, exec-failed, node-gone,
+        no-nodes, store-down or config-mismatch.
     severity: { type: string, description: warning or critical. }
-    subject: { type: string, description: "The name of the job, node or store." }
+    subject: { type: string, description: "The name of the job, lock, node or store; deployment for exec --all." }
     since: { type: [string, "null"], format: date-time }
     summary: { type: string }
     remedy: { type: string }
@@ -238,7 +261,7 @@ JobStatus:
   allOf:
     - $ref: "#/components/schemas/JobInfo"
     - $ref: "#/components/schemas/LockState"
-  required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs, lastRunKind]
+  required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs, lastRunKind, blockedBy]
   properties:
     state: { type: string, description: "running, waiting, paused, failing, idle or unknown." }
     stopping: { type: boolean }
@@ -248,6 +271,11 @@ JobStatus:
     alive: { type: [boolean, "null"] }
     usualMs: { type: [integer, "null"], format: int64 }
     lastRunKind: { type: [string, "null"], description: "job, exec or hold." }
+    blockedBy:
+      type: [string, "null"]
+      description: >-
+        What holds the job's lock or delays its pending run, as text for people. Null during the job's own run, and if
+        nothing is known.
     command: { type: string, description: Requires the token. }
 
 Locks:
@@ -331,7 +359,10 @@ JobOverview:
     ttlMs: { type: integer, format: int64 }
     heartbeatMs: { type: integer, format: int64 }
     minIntervalMs: { type: integer, format: int64 }
-    tooLongMs: { type: [integer, "null"], format: int64 }
+    tooLongMs:
+      type: [integer, "null"]
+      format: int64
+      description: "The job's hungAfter, or its automatic value according to `events`. Null: never."
     usualMs: { type: [integer, "null"], format: int64 }
     runs: { type: array, items: { $ref: "#/components/schemas/RunSummary" } }
     events: { type: array, items: { $ref: "#/components/schemas/Event" } }
@@ -342,7 +373,7 @@ JobOverview:
     lastSkip: { oneOf: [{ $ref: "#/components/schemas/Event" }, { type: "null" }] }
 
 RunSummary:
-  description: The fields of a run's lock-won and released events.
+  description: The fields of a run's lock-won and released events. Runs with a scope are left out.
   type: object
   required: [runId, node, startedAt]
   properties:

@@ -136,7 +136,7 @@ paths:
         - name: triggerId
           in: query
           schema: { type: string }
-          description: Adds `done` to the response.
+          description: Adds `done` and `cancelledBy` to the response.
       responses:
         "200":
           description: OK
@@ -197,6 +197,32 @@ paths:
           description: No lock store responds.
         default: { $ref: "#/components/responses/Error" }
 
+  /api/cancellations/{indexer}:
+    post:
+      operationId: cancel
+      summary: Stop a job's run, and drop its queued trigger and retry
+      description: >-
+        Responds before the run has stopped. The lock becomes free when the run's processes have exited. Later triggers
+        run as usual.
+      security: [{ token: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Job"
+      responses:
+        "200":
+          description: "OK, also if there was nothing to cancel."
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Cancellation" } }
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The job is unknown.
+        "503":
+          $ref: "#/components/responses/Error"
+          description: "No lock store responds, or the lock keeps changing hands."
+        default: { $ref: "#/components/responses/Error" }
+
   /api/locks:
     get:
       operationId: listLocks
@@ -218,7 +244,7 @@ paths:
         - name: now
           in: query
           schema: { type: boolean }
-          description: Free the lock at once instead of at the end of its lease. Runs may then overlap.
+          description: Free the lock at once instead of when its holder has stopped. Runs may then overlap.
       responses:
         "200":
           description: OK

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.fleet.LockJson;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.snapshot.Blockers;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.fleet.snapshot.SignOfLife;
@@ -78,6 +79,7 @@ public final class StatusJson {
                         job.lock().ledger().fence() == 0
                                 ? null
                                 : job.lastRun().kind().label())
+                .put("blockedBy", blocker(job).orElse(null))
                 .put("stores", LockJson.byStore(job.lock()))
                 .put(
                         "renewedMsAgo",
@@ -94,6 +96,12 @@ public final class StatusJson {
                                 : null)
                 .put("reindexes", new JsonArray(fleet.configuration().reindexes(job.name())))
                 .put("nextScheduledAt", next.map(Instant::toString).orElse(null));
+    }
+
+    private Optional<String> blocker(JobStatus job) {
+        boolean mayBeBlocked =
+                job.lock().holder().isPresent() || job.lock().ledger().owed();
+        return mayBeBlocked ? new Blockers(fleet).of(job) : Optional.empty();
     }
 
     private JsonObject node(Member node) {

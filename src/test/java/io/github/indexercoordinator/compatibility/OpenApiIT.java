@@ -1,11 +1,13 @@
 package io.github.indexercoordinator.compatibility;
 
+import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.SampleEvents;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.pointer.JsonPointer;
 import io.vertx.json.schema.Draft;
@@ -77,11 +79,52 @@ final class OpenApiIT {
         assertThat(checkedRoutes).containsAll(routesInSource());
     }
 
+    @Test
+    void deploymentsAndCancellationsMatchTheDocument(@TempDir Path folder) throws Exception {
+        try (TestStores stores = new TestStores();
+                JarNode node = new JarNode("web1", folder, stores.yaml(Setup.REDIS) + Scenario.JOBS)) {
+            node.start(Release.CURRENT_JAR);
+            document = node.get("/api/openapi.json");
+            node.command("exec", "succeeded", "failed", "--", "true");
+            assertThat(node.get("/api/indexers/succeeded")
+                            .getJsonObject("lastRun")
+                            .getMap())
+                    .containsEntry("source", "exec")
+                    .containsEntry("scope", "several");
+            checkRoutes(node);
+
+            node.trigger("queued", "first");
+            try (CoordinatorProcess deployment =
+                    CoordinatorProcess.start(folder, "-c", "web1.yaml", "exec", "--all", "--wait=5m", "--", "false")) {
+                eventually("the deployment waits", () -> deployment.err().contains("waiting for queued"));
+                assertThat(node.trigger("succeeded", "held-back").getString("reason"))
+                        .isEqualTo("deployment");
+                assertThat(jobStatus(node, "succeeded").getString("blockedBy")).startsWith("exec --all on web1");
+                assertThat(jobStatus(node, "queued").getMap()).containsEntry("blockedBy", null);
+                checkRoutes(node);
+                check(node, "POST", "/api/cancellations/queued");
+                assertThat(deployment.exitCode()).isEqualTo(1);
+            }
+            eventually("the failure is a problem", () -> node.problems().contains("exec-failed deployment"));
+            assertThat(node.get("/api/history").encode()).contains("\"scope\":\"all\"");
+            checkRoutes(node);
+        }
+    }
+
+    private static JsonObject jobStatus(JarNode node, String job) throws Exception {
+        return node.get("/api/status").getJsonArray("indexers").stream()
+                .map(JsonObject.class::cast)
+                .filter(status -> status.getString("indexer").equals(job))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private void checkRoutes(JarNode node) throws Exception {
         check(node, "POST", "/api/triggers/paused?decision=true");
         check(node, "PUT", "/api/pauses/paused");
         check(node, "DELETE", "/api/pauses/failed");
         check(node, "DELETE", "/api/locks/failed");
+        check(node, "POST", "/api/cancellations/failed");
         for (String path : READS) {
             check(node, "GET", path);
         }

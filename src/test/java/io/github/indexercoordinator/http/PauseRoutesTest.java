@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.config.Limits;
@@ -85,6 +86,21 @@ class PauseRoutesTest {
     @ValueSource(strings = {"PUT", "DELETE"})
     void anUnknownIndexerIsNotFound(String method) throws IOException {
         assertEquals(404, http.send(method, "/api/pauses/stok", "", TOKEN).status());
+    }
+
+    @Test
+    void resumeReportsADroppedTrigger() throws IOException {
+        assertThat(resume().getMap()).containsEntry("missedAt", null);
+        node.locks.remembers("stock", new JsonObject("""
+                {"fields": {"dropped": {"fence": 1, "value": {"at": 1796054400000}}}}
+                """));
+
+        assertThat(resume().getString("missedAt")).isEqualTo("2026-11-30T16:00:00Z");
+    }
+
+    private JsonObject resume() throws IOException {
+        return new JsonObject(
+                http.send("DELETE", "/api/pauses/stock", "", TOKEN).body());
     }
 
     /** What the store remembers. */

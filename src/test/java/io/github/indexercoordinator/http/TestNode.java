@@ -20,6 +20,7 @@ import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.run.Canceller;
 import io.github.indexercoordinator.run.NodePhase;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.RunOutputs;
@@ -103,13 +104,11 @@ final class TestNode implements Readiness {
         TriggerRouter router = new TriggerRouter(vertx.eventBus(), Duration.ofMillis(300));
         TriggerRejections rejections =
                 new TriggerRejections((event, announced) -> events.add(event), InstantSource.system());
+        Revoker revoker = new Revoker(configuration(), operations, new EventJson("web1"), InstantSource.system());
         return List.of(
                 new TriggerRoutes(new TriggerParser(indexers), router, rejections, this, () -> "made-id"),
-                new LockRoutes(
-                        indexers,
-                        operations,
-                        new Revoker(configuration(), operations, new EventJson("web1"), InstantSource.system()),
-                        (event, announced) -> events.add(event)),
+                new LockRoutes(indexers, operations, revoker, (event, announced) -> events.add(event)),
+                new CancelRoutes(indexers, new Canceller(operations, revoker), (event, announced) -> events.add(event)),
                 new PauseRoutes(indexers, operations),
                 new DashboardRoutes(vertx, Version.uplot()),
                 overview(),

@@ -71,6 +71,11 @@ public final class SilenceableStore implements LockStore {
         write(lock, ledger.encode(), token, left);
     }
 
+    /** A run has a lock, and its job has this ledger. */
+    public void running(String lock, String token, JsonObject ledger, Duration left) {
+        write(lock, ledger.encode(), token, left);
+    }
+
     /** What is remembered of an indexer, as stores keep it. */
     public void remembers(String lock, JsonObject ledger) {
         var unused = store.write(
