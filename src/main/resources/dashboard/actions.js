@@ -1,9 +1,10 @@
-/* Trigger, pause, resume, release: asks first where it matters, and for the token where the node wants it. */
+/* Trigger, pause, resume, cancel, release: asks first where it matters, and for the token where the node wants it. */
 import { byId, el } from "./dom.js";
 import * as ask from "./api.js";
+import { cancelSummary, cancelWarning } from "./cancel.js";
 import { revoked } from "./words.js";
 import { toast } from "./say.js";
-import { left } from "./times.js";
+import { at, left, moment } from "./times.js";
 import { leaseLeft } from "./state.js";
 import { token } from "./token.js";
 
@@ -19,40 +20,47 @@ export class Actions {
 
   act(name, id) {
     if (name === "trigger") return this.#trigger(id);
+    if (name === "cancel") return this.#cancel(id);
     if (name === "release") return this.#release(id);
-    return this.model.indexers.get(id)?.lock?.paused ? this.#do(() => ask.resume(id), id, `${id} is no longer paused.`) : this.#pause(id);
+    return this.model.indexers.get(id)?.lock?.paused ? this.#do(() => ask.resume(id), id, resumed) : this.#pause(id);
   }
 
   #trigger(id) {
     const { lock, whenBusy } = this.model.indexers.get(id);
     let effect = "Its command runs once, on one node.";
     if (lock?.paused) effect = "The job is paused, so the trigger will be skipped.";
+    else if (lock?.holder && lock.blockedBy) effect = `The job is locked by ${lock.blockedBy}, so it runs afterwards.`;
     else if (lock?.held) effect = `The job is locked, so the trigger may be ${whenBusy === "queue" ? "queued" : "skipped"}.`;
     form(`Run ${id} now?`, effect, [], "Trigger", () => this.#do(() => ask.trigger(id), id, `Sent a trigger for ${id}.`));
   }
 
   #pause(id) {
     const length = el("select", {}, ...PAUSES.map(([text, minutes]) => el("option", { value: minutes, selected: minutes === 60, text })));
-    const reason = el("input", { maxlength: 200, placeholder: "for example: deployment", autocomplete: "off" });
-    form(`Pause ${id}`, "No new run starts during the pause. A run in progress continues.",
+    const reason = el("input", { maxlength: 200, placeholder: "for example: maintenance", autocomplete: "off" });
+    form(`Pause ${id}`, "No new run starts during the pause, and triggers are dropped. A run in progress continues.",
       [field("For", length), field("Reason", reason)], "Pause",
       () => this.#do(() => ask.pause(id, Number(length.value) * 60000, reason.value), id, `${id} is paused.`));
   }
 
+  /** @param {string} id */
+  #cancel(id) {
+    form(`Cancel ${id}?`, cancelWarning(this.model.indexers.get(id)), [], "Yes, cancel",
+      () => this.#do(() => ask.cancel(id), id, cancelSummary), { style: "danger", dismiss: "Go back" });
+  }
+
   #release(id) {
     const now = el("input", { type: "checkbox" });
-    const running = this.model.indexers.get(id)?.lock?.holder;
-    form(running ? `Stop the run of ${id} on ${running}?` : `Release the lock of ${id}?`,
+    form(`Release the lock of ${id}?`,
       whatBecomes(this.model.indexers.get(id)),
-      [el("label", { class: "check" }, now, " Free the lock immediately. If the holder is still running, two runs may overlap.")], running ? "Stop" : "Release",
-      () => this.#do(() => ask.release(id, now.checked), id, (answer) => released(id, answer)), "danger");
+      [el("label", { class: "check" }, now, " Free the lock immediately. If the holder is still running, two runs may overlap.")], "Release",
+      () => this.#do(() => ask.release(id, now.checked), id, (answer) => released(id, answer)), { style: "danger" });
   }
 
   /** Asks for the token, until it is the right one; then does what was refused without it. */
   askToken(then = null, wrong = false) {
     const input = el("input", { type: "password", autocomplete: "off", spellcheck: "false", "aria-invalid": wrong });
     input.value = token.get();
-    form("Enter the node's token", "Pausing, stopping and viewing output require the token. It is http.token in the configuration or, by default, the contents of /var/lib/indexer-coordinator/http-token (~/.local/state/indexer-coordinator/http-token for a node started by hand). This page keeps it until you reload.",
+    form("Enter the node's token", "Pausing, cancelling, releasing and viewing output require the token. It is http.token in the configuration or, by default, the contents of /var/lib/indexer-coordinator/http-token (~/.local/state/indexer-coordinator/http-token for a node started by hand). This page keeps it until you reload.",
       [wrong ? el("p", { class: "error", role: "alert", text: `This is not the token of ${this.model.node || "this node"}.` }) : null, field("Token", input)], "Continue", async () => {
         token.set(input.value.trim());
         if (await ask.trusted().catch(() => true)) await then?.();
@@ -75,21 +83,27 @@ export class Actions {
 function whatBecomes(indexer) {
   const lock = indexer?.lock;
   const rest = indexer ? leaseLeft(indexer) : null;
-  const free = rest === null ? "The lock is free when its lease expires." : `The lock is free when its lease expires, in at most ${left(rest)}.`;
+  const free = `The lock is free when its holder has stopped${rest === null ? "" : `, in at most ${left(rest)}`}.`;
   if (revoked(lock?.holderOwner)) return `The lock has already been revoked. ${free}`;
-  if (lock?.holder) return `${lock.holder} stops the run at its next heartbeat, without a retry. ${free}`;
+  if (lock?.holder && lock.blockedBy) return `This revokes every lock of ${lock.blockedBy}. An exec stops its command; a socket client is not stopped. ${free}`;
+  if (lock?.holder) return `${lock.holder} stops the run, without a retry. ${free}`;
   return "The lock is deleted without notifying its holder. Make sure that the program has exited.";
+}
+
+/** @param {{indexer: string, missedAt: string | null}} answer */
+function resumed({ indexer, missedAt }) {
+  return `${indexer} is no longer paused.${missedAt ? ` It missed a trigger at ${moment(at(missedAt))}.` : ""}`;
 }
 
 function released(id, answer) {
   if (answer?.free) return `The lock of ${id} is free.`;
-  const rest = Number.isFinite(answer?.remainingMs) ? `, in ${left(answer.remainingMs)}` : "";
-  return `The lock of ${id} was revoked${answer?.by ? ` by ${answer.by}` : ""}; it is free when its lease expires${rest}.`;
+  const rest = Number.isFinite(answer?.remainingMs) ? `, in at most ${left(answer.remainingMs)}` : "";
+  return `The lock of ${id} was revoked${answer?.by ? ` by ${answer.by}` : ""}; it is free when its holder has stopped${rest}.`;
 }
 
 const field = (name, input) => el("label", { class: "field stacked" }, el("span", { text: name }), input);
 
-function form(title, text, fields, verb, go, style = "") {
+function form(title, text, fields, verb, go, { style = "", dismiss = "Cancel" } = {}) {
   const dialog = byId("ask");
   const submit = async (event) => {
     event.preventDefault();
@@ -99,6 +113,6 @@ function form(title, text, fields, verb, go, style = "") {
   dialog.replaceChildren(
     el("div", { class: "dialog-head" }, el("h2", { id: "ask-title", text: title })),
     el("div", { class: "dialog-body" }, el("form", { onsubmit: submit }, el("p", { class: "muted", text }), ...fields.filter(Boolean),
-      el("div", { class: "dialog-actions" }, el("button", { class: style, text: verb }), el("button", { type: "button", class: "quiet", onclick: () => dialog.close(), text: "Cancel" })))));
+      el("div", { class: "dialog-actions" }, el("button", { class: style, text: verb }), el("button", { type: "button", class: "quiet", onclick: () => dialog.close(), text: dismiss })))));
   dialog.showModal();
 }

@@ -34,6 +34,8 @@ export const trusted = async () => !(await token.fetch("/api/locks", { cache: "n
 export const trigger = (id) => api(`/api/triggers/${encodeURIComponent(id)}`, { method: "POST" });
 export const pause = (id, forMs, reason) => api(`/api/pauses/${encodeURIComponent(id)}`, { method: "PUT", body: { forMs, reason } });
 export const resume = (id) => api(`/api/pauses/${encodeURIComponent(id)}`, { method: "DELETE" });
+/** @param {string} id */
+export const cancel = (id) => api(`/api/cancellations/${encodeURIComponent(id)}`, { method: "POST" });
 export const release = (id, now) => api(`/api/locks/${encodeURIComponent(id)}?${query({ now })}`, { method: "DELETE" });
 
 /** Events of a stretch of time, the newest first; page by page, at most so many pages. */

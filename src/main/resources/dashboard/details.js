@@ -2,6 +2,7 @@
 import { el, say } from "./dom.js";
 import * as ask from "./api.js";
 import { isAdvice, verdictList } from "./advice.js";
+import { canCancel } from "./cancel.js";
 import { durations, skipBars } from "./charts.js";
 import { runsTable } from "./runstable.js";
 import { intoRun, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
@@ -12,7 +13,7 @@ import { ago, at, left, length, local, moment, whole } from "./times.js";
 export class Details {
   #charts = [];
 
-  /** `act(name, id)`: trigger · pause · release */
+  /** `act(name, id)`: trigger · pause · cancel · release */
   constructor(model, id, output, act) {
     this.model = model;
     this.id = id;
@@ -24,9 +25,10 @@ export class Details {
     this.runs = el("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Last runs" });
     const button = (name, text, style) => el("button", { type: "button", class: style, onclick: () => act(name, id), text });
     this.pause = button("pause", "Pause…", "quiet");
-    this.release = button("release", "", "quiet");
+    this.cancel = button("cancel", "Cancel…", "quiet");
+    this.release = button("release", "Release lock…", "quiet");
     this.parts = [el("div", {}, this.why, this.remedy), output.node,
-      el("div", { class: "dialog-actions" }, button("trigger", "Trigger…", "quiet"), this.pause, this.release),
+      el("div", { class: "dialog-actions" }, button("trigger", "Trigger…", "quiet"), this.pause, this.cancel, this.release),
       this.facts, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
       this.advice, this.#drawCharts()];
     this.draw();
@@ -38,7 +40,7 @@ export class Details {
     const indexer = this.model.indexers.get(this.id);
     this.tick();
     this.runs.replaceChildren(runsTable(indexer.runs, this.model.now()));
-    this.release.textContent = indexer.lock?.holder ? "Stop the run…" : "Release lock…";
+    this.cancel.hidden = !canCancel(indexer);
     this.release.hidden = !indexer.lock?.held;
     this.pause.textContent = indexer.lock?.paused ? "Resume" : "Pause…";
   }
@@ -61,7 +63,7 @@ export class Details {
     return [
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
       ["Command", lock?.command ?? "hidden until you enter the token"],
-      ...(lock?.lastRun ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
+      ...(lock?.lastRun && !lock.lastRun.scope ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
       ...(lock?.held ? [["Lock holder", holder(lock)], ["Lease", alive(indexer, now)]] : []),
       ...(intoRun(indexer, now) !== null ? [["Progress", progress(indexer, now)]] : []),
       ...this.#waits(indexer),
@@ -100,7 +102,7 @@ export class Details {
 }
 
 function holder(lock) {
-  if (revoked(lock.holderOwner)) return "none: the lock was revoked and is free when its lease expires";
+  if (revoked(lock.holderOwner)) return "none: the lock was revoked and is free when its holder has stopped";
   return lock.holder ? `${lock.holder} (${lock.holderOwner})` : `an external program: ${lock.holderOwner}`;
 }
 

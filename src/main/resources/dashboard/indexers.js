@@ -57,7 +57,7 @@ export class Indexers {
     const count = (what, fits) => [all.filter(fits).length, what];
     const is = (...states) => (indexer) => states.includes(state(indexer));
     const counts = [...["failing", "hung", "overdue"].map((kind) => count(kind, (indexer) => has(indexer, kind))),
-      count("running", is("running", "foreign", "silent")), count("waiting", is("waiting")), count("paused", is("paused"))];
+      count("running", is("running", "foreign", "silent")), count("locked", is("locked")), count("waiting", is("waiting")), count("paused", is("paused"))];
     say(byId("counts"), `${all.length} total${counts.filter(([number]) => number).map(([number, what]) => ` · ${number} ${what}`).join("")}`);
   }
 

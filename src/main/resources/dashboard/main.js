@@ -106,7 +106,8 @@ function heard(event) {
   model.event(event);
   feed.add(event);
   announce(event);
-  if (event.event === "released" ? event.outcome !== "succeeded" : event.event.startsWith("store-")) refreshSoon();
+  const unsuccessful = event.event === "released" && event.outcome !== "succeeded";
+  if (unsuccessful || event.scope || event.event.startsWith("store-")) refreshSoon();
   if (event.indexer) changed.add(event.indexer);
   later();
 }

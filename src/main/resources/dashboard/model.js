@@ -104,7 +104,7 @@ export class Model {
   }
 
   #strips() {
-    const runs = Map.groupBy([...this.runs.values()].sort((a, b) => b.start - a.start), (run) => run.indexer);
+    const runs = Map.groupBy([...this.runs.values()].filter((run) => !run.scope).sort((a, b) => b.start - a.start), (run) => run.indexer);
     for (const indexer of this.indexers.values()) {
       indexer.runs = (runs.get(indexer.id) ?? []).slice(0, STRIP);
     }
@@ -120,7 +120,8 @@ export class Model {
     if (event.event === "lock-won") closeFollowed(this.runs, event.indexer);
     this.#forget();
     const indexer = this.indexers.get(event.indexer);
-    if (indexer) this.#indexer(indexer, event, run);
+    // The next status shows which jobs an exec of several jobs has locked.
+    if (indexer && !event.scope) this.#indexer(indexer, event, run);
     return indexer;
   }
 
@@ -129,12 +130,12 @@ export class Model {
     indexer.heardAt = Date.now();
     switch (event.event) {
       case "lock-won":
-        indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, unanswered: false, alive: true, stopping: false };
+        indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, unanswered: false, alive: true, stopping: false, state: "running", blockedBy: null };
         indexer.queued = [];
         this.#strip(indexer, run);
         break;
       case "released":
-        indexer.lock = { ...present, held: false, holder: null, holderOwner: null, remainingMs: null };
+        indexer.lock = { ...present, held: false, holder: null, holderOwner: null, remainingMs: null, blockedBy: null };
         this.#strip(indexer, run);
         break;
       case "lock-lost":

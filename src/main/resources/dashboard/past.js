@@ -4,6 +4,7 @@ import * as ask from "./api.js";
 import { eventItems } from "./feed.js";
 import { judged, lastRenewed } from "./judge.js";
 import { closeFollowed, fold } from "./runs.js";
+import { runName } from "./scope.js";
 import { line, outcome, whySkipped, whyStarted } from "./words.js";
 import { at, length, moment } from "./times.js";
 
@@ -80,10 +81,11 @@ export class Past {
 function heldThen(run, time) {
   if (run.outcome === "abandoned") return lostThen(run, time);
   const end = run.outcome ? `; it ended ${moment(run.end)}, ${outcome(run)}` : "; no result is recorded yet";
-  return `At ${moment(time)} ${run.node} was running ${run.indexer}, ${length(time - run.start)} in, started ${moment(run.start)} (${whyStarted(run)})${end}.`;
+  return `At ${moment(time)} ${run.node} was running ${runName(run)}, ${length(time - run.start)} in, started ${moment(run.start)} (${whyStarted(run)})${end}.`;
 }
 
 function lostThen(run, time) {
+  if (run.scope) return `At ${moment(time)} ${run.node} may have been running ${runName(run)}. It had started ${moment(run.start)} and never finished.`;
   const renewed = lastRenewed(run);
   const held = renewed !== null && renewed < time
     ? `the lease of ${run.node}, last renewed at about ${moment(renewed)}, blocked ${run.indexer}`
@@ -92,6 +94,6 @@ function lostThen(run, time) {
 }
 
 function lastBefore(runs, time) {
-  const before = [...runs.values()].filter((run) => run.start <= time).sort((a, b) => b.start - a.start)[0];
+  const before = [...runs.values()].filter((run) => run.start <= time && !run.scope).sort((a, b) => b.start - a.start)[0];
   return before ? `; the last run before it, of ${before.indexer} on ${before.node}, ${before.end ? `ended ${moment(before.end)}, ${outcome(before)}` : "has no recorded result"}` : "";
 }

@@ -1,5 +1,6 @@
 /* One indexer's row. Rebuilds only the parts whose content has changed; what moves touches two texts and a bar. */
 import { el, mark, say } from "./dom.js";
+import { canCancel } from "./cancel.js";
 import { jobLink } from "./links.js";
 import { has, intoRun, problemLines, state, stateWords } from "./state.js";
 import { strip } from "./marks.js";
@@ -8,7 +9,7 @@ import { at, length, minute, whole } from "./times.js";
 export class Row {
   #drawn = {};
 
-  /** `act(name, id)`: trigger · pause */
+  /** `act(name, id)`: trigger · pause · cancel */
   constructor(indexer, act) {
     this.id = indexer.id;
     this.visible = true;
@@ -21,6 +22,7 @@ export class Row {
     this.strip = el("div");
     this.usual = el("div", { class: "sub" });
     this.pauseButton = el("button", { type: "button", class: "quiet", onclick: () => act("pause", this.id) });
+    this.cancelButton = el("button", { type: "button", class: "quiet", "aria-label": `Cancel ${indexer.id}`, onclick: () => act("cancel", this.id), text: "Cancel" });
     this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id },
       cell("name", "Job",
         jobLink(indexer.id, { class: "name" }),
@@ -29,6 +31,7 @@ export class Row {
       cell("progress", "Progress", this.progress, this.progressBar.track),
       cell("runs", "Last runs", this.strip, this.usual),
       cell("actions", "Actions", el("div", { class: "row-actions" },
+        this.cancelButton,
         el("button", { type: "button", class: "quiet", "aria-label": `Trigger ${indexer.id}`, onclick: () => act("trigger", this.id), text: "Trigger" }),
         this.pauseButton)));
   }
@@ -38,6 +41,7 @@ export class Row {
     this.tick(indexer, model);
     this.#once("strip", indexer.runs.map((run) => run.runId + run.outcome).join() , () => this.strip.replaceChildren(strip(indexer.runs)));
     say(this.usual, indexer.usualMs === null || indexer.usualMs === undefined ? "" : `usually ${length(indexer.usualMs)}`);
+    this.cancelButton.hidden = !canCancel(indexer);
     const paused = Boolean(indexer.lock?.paused);
     say(this.pauseButton, paused ? "Resume" : "Pause");
     mark(this.pauseButton, "aria-label", `${paused ? "Resume" : "Pause"} ${indexer.id}`);

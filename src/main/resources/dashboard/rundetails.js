@@ -3,6 +3,7 @@ import { el } from "./dom.js";
 import * as ask from "./api.js";
 import { eventItems } from "./feed.js";
 import { jobLink } from "./links.js";
+import { runName } from "./scope.js";
 import { length, moment, whole } from "./times.js";
 import { outcome, whyStarted } from "./words.js";
 
@@ -10,7 +11,7 @@ export class RunDetails {
   constructor(model, run, output) {
     this.model = model;
     this.run = run;
-    this.title = `${run.indexer} on ${run.node}, ${moment(run.start)}`;
+    this.title = `${runName(run)} on ${run.node}, ${moment(run.start)}`;
     this.facts = el("dl", { class: "facts" });
     this.events = el("ol", { class: "moments" });
     this.parts = [this.facts, output.node, el("section", {}, el("h3", { text: "Events during the run" }), this.events)];
@@ -24,7 +25,8 @@ export class RunDetails {
 
   tick() {
     const { run, model } = this;
-    const facts = [["Job", jobLink(run.indexer)], ["Node", run.node], ["Started", `${moment(run.start)} (${whyStarted(run)})`],
+    const facts = [run.scope ? ["Kind", `${runName(run)}, which is no job's result`] : ["Job", jobLink(run.indexer)],
+      ["Node", run.node], ["Started", `${moment(run.start)} (${whyStarted(run)})`],
       ["State", run.outcome ? `${outcome(run)}, after ${length(run.end - run.start)}` : `running for ${whole(model.now() - run.start)}`], ["Run", run.runId]];
     this.facts.replaceChildren(...facts.flatMap(([name, what]) => [el("dt", { text: name }), el("dd", { "data-fact": name }, what)]));
   }

@@ -12,6 +12,7 @@ export function fold(runs, event) {
   else if (event.event === "released") released(run, event, time);
   else if (event.event === "lock-lost") run.lost = event.cause;
   if (Number.isNaN(run.start)) run.start = time;
+  run.scope = event.scope ?? run.scope;
   run.fence = event.fence ?? run.fence;
   run.triggerId = event.triggerId ?? run.triggerId;
   return run;
@@ -48,11 +49,11 @@ export function foldStored(runs, job, known) {
   // Such a run ended between two reads, so its result is unknown.
   const unfinished = known.filter((run) => run.stored && !run.outcome && run.runId !== last?.runId);
   for (const run of unfinished) runs.delete(run.runId);
-  if (!last?.runId || !last.startedAt || job.lastRunKind === "hold") return;
-  const { runId, node, source, outcome, detail } = last;
+  if (!last?.runId || !last.startedAt || job.lastRunKind === "hold" || last.detail === "never started") return;
+  const { runId, node, source, scope, outcome, detail } = last;
   const start = at(last.startedAt);
   if (!runs.has(runId)) {
-    runs.set(runId, { runId, indexer: job.indexer, node, source, start, end: null, outcome: null, stores: [], stored: true });
+    runs.set(runId, { runId, indexer: job.indexer, node, source, scope, start, end: null, outcome: null, stores: [], stored: true });
   }
   const run = runs.get(runId);
   const end = at(last.endedAt);

@@ -1,6 +1,7 @@
 /* The timeline for those who do not look at pictures. Filled only while it is open. */
 import { byId, el } from "./dom.js";
 import { toRun } from "./links.js";
+import { runName } from "./scope.js";
 import { length, moment } from "./times.js";
 import { mysqlOnly, outcome, whyStarted } from "./words.js";
 
@@ -10,7 +11,7 @@ const HEADS = ["Started", "Job", "Node", "Duration", "Result", "Trigger", "Lock 
 export function runsTable(runs, now) {
   const rows = [...runs].sort((a, b) => b.start - a.start).slice(0, MOST).map((run) => el("tr", { "data-run": run.runId },
     el("td", {}, el("a", { href: toRun(run), text: moment(run.start) })),
-    ...[run.indexer, run.node, length((run.end ?? now) - run.start), outcome(run), whyStarted(run), mysqlOnly(run) ? "MySQL only" : run.stores.join(", ")]
+    ...[runName(run), run.node, length((run.end ?? now) - run.start), outcome(run), whyStarted(run), mysqlOnly(run) ? "MySQL only" : run.stores.join(", ")]
       .map((text) => el("td", { text: text ?? "?" }))));
   return el("table", { class: "plain" }, el("thead", {}, el("tr", {}, ...HEADS.map((text) => el("th", { scope: "col", text })))), el("tbody", {}, ...rows));
 }

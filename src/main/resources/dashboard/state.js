@@ -3,7 +3,7 @@ import { problemText } from "./problems.js";
 import { ago, left, whole } from "./times.js";
 import { outcome, revoked } from "./words.js";
 
-const ORDER = ["silent", "revoked", "unknown", "foreign", "running", "waiting", "paused", "failed", "idle"];
+const ORDER = ["silent", "revoked", "unknown", "foreign", "locked", "running", "waiting", "paused", "failed", "idle"];
 
 /** How much of the lease is left now; null when it has no end or nobody holds it. */
 export function leaseLeft(indexer, now = Date.now()) {
@@ -11,7 +11,7 @@ export function leaseLeft(indexer, now = Date.now()) {
   return lock?.held && Number.isFinite(lock.remainingMs) ? lock.remainingMs - (now - lock.lookedAt) : null;
 }
 
-/** running · silent (held, but not renewed in time) · foreign · revoked · unknown · waiting · failed · paused · idle */
+/** running · locked (not by the job's own run) · silent (held, but not renewed in time) · foreign · revoked · unknown · waiting · failed · paused · idle */
 export function state(indexer) {
   const lock = indexer.lock;
   if (lock?.held) return heldState(indexer);
@@ -23,7 +23,8 @@ export function state(indexer) {
 
 function heldState(indexer) {
   if (!indexer.lock.holder) return revoked(indexer.lock.holderOwner) ? "revoked" : "foreign";
-  return indexer.lock.alive === false ? "silent" : "running";
+  if (indexer.lock.alive === false) return "silent";
+  return indexer.lock.blockedBy ? "locked" : "running";
 }
 
 /** How long ago its node last renewed the lease. */
@@ -35,7 +36,7 @@ export function renewedAgo(indexer, now = Date.now()) {
 /** How long the present run has been going; null when none goes on. */
 export function intoRun(indexer, now = Date.now()) {
   const lock = indexer.lock;
-  return lock?.held && Number.isFinite(lock.intoRunMs) ? lock.intoRunMs + (now - lock.lookedAt) : null;
+  return lock?.held && !lock.blockedBy && Number.isFinite(lock.intoRunMs) ? lock.intoRunMs + (now - lock.lookedAt) : null;
 }
 
 /** What is wrong comes first, also while it is tried again. */
@@ -55,6 +56,7 @@ export function stateWords(indexer, model, now = Date.now()) {
   switch (state(indexer)) {
     case "running": if (lock.unanswered) return [`running on ${lock.holder}`, "all lock stores are down"];
       return [`running on ${lock.holder}`, `lease renewed ${within(renewedAgo(indexer, now))}`];
+    case "locked": return ["locked", `by ${lock.blockedBy}${lock.waiting || indexer.queued.length ? "; a run is queued" : ""}`];
     case "silent": return [`held by ${lock.holder}`, leaseLeft(indexer, now) > 0
       ? `no heartbeat for ${whole(renewedAgo(indexer, now))}; the lock expires in ${left(leaseLeft(indexer, now))}` : "the lease has expired; another node may take over"];
     case "revoked": return ["stopping", `requested by ${lock.lastDetail ?? "an operator"}; ${freeIn(indexer, now)}`];
@@ -69,7 +71,7 @@ export function stateWords(indexer, model, now = Date.now()) {
 
 function freeIn(indexer, now) {
   const rest = leaseLeft(indexer, now);
-  return rest === null ? "the lock is free when its lease expires" : `the lock expires in ${left(rest)}`;
+  return rest === null ? "the lock is free when its holder has stopped" : `the lock is free in at most ${left(rest)}`;
 }
 
 const within = (ms) => (ms < 1500 ? "just now" : `${whole(ms)} ago`);
@@ -77,6 +79,8 @@ const within = (ms) => (ms < 1500 ? "just now" : `${whole(ms)} ago`);
 const lastRunWords = (run, now) => (run ? `last run ${ago(now - (run.end ?? run.start))} on ${run.node}` : "no recorded run");
 
 function waitingFor(indexer, model) {
+  if (indexer.lock?.blockedBy) return `for ${indexer.lock.blockedBy}`;
+  if (indexer.queued.at(-1)?.reason === "deployment") return "for a deployment";
   if (indexer.lock?.retryPending) return "for its retry";
   const busy = peers(indexer, model).find((other) => other.lock?.held);
   const group = indexer.groups.find((each) => model.groups.get(each)?.held);

@@ -4,6 +4,7 @@ import { byId, colour, say } from "./dom.js";
 import { toRun } from "./links.js";
 import { pack } from "./runs.js";
 import { drawBands } from "./bands.js";
+import { runName } from "./scope.js";
 import { axisTimes, length, moment } from "./times.js";
 import { mysqlOnly, outcome, whyStarted } from "./words.js";
 
@@ -164,5 +165,5 @@ export class Timeline {
 /** A run in a sentence. */
 export function runWords(run, now) {
   const how = run.outcome ? `${outcome(run)} after ${length((run.end ?? now) - run.start)}` : `running for ${length(now - run.start)}`;
-  return `${run.indexer} on ${run.node}, from ${moment(run.start)}: ${how} (${whyStarted(run)})${mysqlOnly(run) ? "; held in MySQL only" : ""}.`;
+  return `${runName(run)} on ${run.node}, from ${moment(run.start)}: ${how} (${whyStarted(run)})${mysqlOnly(run) ? "; held in MySQL only" : ""}.`;
 }

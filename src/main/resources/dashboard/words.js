@@ -1,5 +1,6 @@
 /* What events mean, in sentences. Pure: event in, text out. */
 import { lastRenewed } from "./judge.js";
+import { runName } from "./scope.js";
 import { left, length, local, moment } from "./times.js";
 
 /** Why a trigger was skipped. */
@@ -52,6 +53,7 @@ export function outcome(run) {
 function ending(run) {
   if (!run.outcome) return run.end ? "ended" : "running";
   if (run.outcome === "failed" && run.exitCode) return `failed, exit code ${run.exitCode}`;
+  if (run.outcome === "abandoned" && run.scope) return "died";
   if (run.outcome === "abandoned") return lastRenewed(run) === null ? "its node died" : `its node died at about ${moment(lastRenewed(run))}`;
   if (run.outcome === "lock-lost" && run.lost === "revoked") return "stopped by an operator";
   return run.outcome.replace("-", " ");
@@ -83,10 +85,10 @@ export function line(event) {
   switch (event.event) {
     case "lock-won": return event.reason === "takeover" || event.reason === "handoff"
       ? ["warn", `${who} runs `, event.indexer, `: ${whyStarted(event)}${inStores(event)}`]
-      : ["", `${who} started `, event.indexer, inStores(event)];
+      : ["", `${who} started `, runName(event), inStores(event)];
     case "skipped": return ["dim", `${who} skipped `, event.indexer, `: ${whySkipped(event)}`];
     case "queued": return ["", `${who} queued `, event.indexer, `: ${whyQueued(event)}`];
-    case "released": return [event.outcome === "succeeded" ? "good" : "bad", `${who}: `, event.indexer,
+    case "released": return [event.outcome === "succeeded" ? "good" : "bad", `${who}: `, runName(event),
       ` ${outcome(event)} after ${length(event.durationMs)}`];
     case "lock-lost": return ["bad", `${who} lost the lock of `, event.indexer, `: ${lossCause(event.cause)}`];
     case "lock-revoked": return ["warn", `${event.by ?? "An operator"} revoked the lock of `, event.indexer, event.holder ? `, held by ${event.holder}` : ""];
@@ -100,6 +102,7 @@ export function line(event) {
 function whyQueued(event) {
   const reasons = {
     group: "another job in its group runs first",
+    deployment: "a deployment runs first",
     nodes: "it must run on a different node",
     "max-runs": "the node has reached maxRuns",
     draining: "the node is stopping",

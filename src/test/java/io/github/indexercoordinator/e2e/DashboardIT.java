@@ -1,11 +1,13 @@
 package io.github.indexercoordinator.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.testing.BrowserPage;
 import io.github.indexercoordinator.testing.Chromium;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
@@ -14,6 +16,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -25,11 +29,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard in a browser: what can be done on it, with what, and by whom. */
 @Tag("slow")
 final class DashboardIT {
     private static final String PRICE = "[data-indexer=price]";
+    private static final String CANCEL_PRICE = PRICE + " [aria-label='Cancel price']";
 
     private final RedisProcess redis = new RedisProcess();
     private final Fleet fleet = new Fleet(redis);
@@ -237,8 +243,8 @@ final class DashboardIT {
         page.awaitText(PRICE + " [aria-label='Pause price']", "Pause");
 
         page.click(PRICE + " .name");
-        page.click("#details .dialog-actions button:nth-child(3)");
-        page.awaitText("#ask-title", "Stop the run of price on web1?");
+        page.click("#details .dialog-actions button:nth-child(4)");
+        page.awaitText("#ask-title", "Release the lock of price?");
         page.click("#ask form .dialog-actions button");
         page.awaitText("#feed .what", "revoked the lock of price");
         // While the node is down anybody on its host may answer the next request, or serve the next page.
@@ -246,6 +252,100 @@ final class DashboardIT {
         assertEquals(0, page.value("localStorage.length + sessionStorage.length"));
         // What the browser itself says of the answer that asked for the token.
         assertTrue(page.problems().stream().allMatch(problem -> problem.contains("401")), page.problems()::toString);
+    }
+
+    @Test
+    void cancelStopsTheRunAndDropsTheQueuedTriggerAfterConfirmation() throws Exception {
+        Node queueing = startNodeWith("whenBusy: queue");
+        assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);
+        queueing.request("price", "t-1");
+        queueing.request("price", "t-2");
+        page.awaitText("#feed .what", "queued price");
+
+        page.click(CANCEL_PRICE);
+        page.awaitText("#ask", "This stops the run on web2 and drops the pending run.");
+        page.click("#ask .dialog-actions .quiet");
+        page.await("!document.getElementById('ask').open");
+        assertThat(page.text(PRICE + " .badge")).isEqualTo("running on web2");
+
+        confirmCancellation();
+        page.awaitText("#toasts", "price: stopping the run on web2; dropped the pending run.");
+        page.awaitText(PRICE + " .badge", "idle");
+        page.await(isHidden(CANCEL_PRICE));
+        assertThat(fleet.count("lock-won", "price")).isEqualTo(1);
+    }
+
+    @Test
+    void cancelDropsAPendingRetry() throws Exception {
+        Node retrying = startNodeWith("retries: [1h]");
+        retrying.request("price", "t-1");
+        retrying.command("price").exit(1);
+        page.awaitText(PRICE + " .cell-state", "for its retry");
+
+        confirmCancellation();
+        page.awaitText("#toasts", "price: dropped the pending retry.");
+        page.awaitText(PRICE + " .badge", "failing");
+        page.await(isHidden(CANCEL_PRICE));
+    }
+
+    /** Replaces the node with one whose job {@code price} has this setting, and opens its dashboard. */
+    private Node startNodeWith(String setting) throws Exception {
+        fleet.stop(node);
+        Node replacement = fleet.start("web2", Fleet.settings("3s", "price").replace("price: {", "price: {" + setting));
+        open(replacement.url());
+        return replacement;
+    }
+
+    private void confirmCancellation() throws Exception {
+        page.click(CANCEL_PRICE);
+        page.awaitText("#ask-title", "Cancel price?");
+        page.click("#ask .danger");
+        page.awaitText("#ask-title", "token");
+        page.type("not-a-secret");
+        page.press("Enter");
+    }
+
+    private static String isHidden(String selector) {
+        return "!document.querySelector(\"" + selector + "\").checkVisibility()";
+    }
+
+    @Test
+    void deploymentIsNoJobsResult(@TempDir Path folder) throws Exception {
+        Files.writeString(
+                folder.resolve("deploy.yaml"),
+                "node: ci\nredis: { uris: ['%s'] }\n".formatted(redis.uri()) + Fleet.settings("30s", "price", "stock"));
+        node.request("price", "t-1");
+        node.command("price").exit(0);
+        open();
+        page.awaitText(PRICE + " .cell-state", "last run");
+
+        try (CoordinatorProcess deployment = CoordinatorProcess.start(
+                folder, "-c", "deploy.yaml", "exec", "--all", "--wait=1m", "--", "sh", "-c", "read line; exit 3")) {
+            page.awaitText("#feed .what", "ci started deployment (exec --all)");
+            page.awaitText(PRICE + " .cell-state", "by exec --all on ci");
+            assertThat(page.text(PRICE + " .badge")).isEqualTo("locked");
+            assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);
+            node.request("stock", "t-2");
+            page.awaitText("[data-indexer=stock] .cell-state", "a run is queued");
+            assertThat(page.value(isHidden("[aria-label='Cancel stock']"))).isEqualTo(false);
+            deployment.type("\n");
+            assertThat(deployment.exitCode()).isEqualTo(3);
+        }
+        page.awaitText("#feed .what", "ci: deployment (exec --all) failed, exit code 3");
+        page.awaitText("[data-indexer=stock] .badge", "running on web1");
+        assertFailedDeploymentIsShownApart();
+        open(node.url() + "/?reloaded");
+        assertFailedDeploymentIsShownApart();
+        assertThat(page.problems()).isEmpty();
+    }
+
+    private void assertFailedDeploymentIsShownApart() throws Exception {
+        page.awaitText("[data-kind=exec-failed]", "The deployment (exec --all) failed on ci");
+        page.awaitText(PRICE + " .badge", "idle");
+        assertThat(page.value("document.querySelector('" + PRICE + " .strip').getAttribute('aria-label')"))
+                .isEqualTo("recent runs: 1 succeeded");
+        page.click("#runs-table-box summary");
+        page.awaitText("#runs-table", "deployment (exec --all)");
     }
 
     @Test
