@@ -46,7 +46,7 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, shown by status.")
     private String reason = "";
 
-    @Option(names = "--keep-longer", description = "Leave a job as it is if it is paused for longer already.")
+    @Option(names = "--keep-longer", description = "Keep a longer pause as it is. A shorter one continues after resume --reason.")
     private boolean keepLonger;
 
     PauseCommand(CoordinatorCommand root) {
@@ -103,8 +103,8 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
     private void say(Changed paused) {
         String running = paused.status()
                 .holder()
-                .filter(held -> !held.revoked())
-                .map(held -> "; the current run on " + HolderText.who(held) + " continues")
+                .filter(held -> paused.status().currentRun().isPresent())
+.map(held -> "; the current run on " + HolderText.who(held) + " continues")
                 .orElse("");
         Pause before = paused.status().ledger().pause();
         Optional<String> longer = paused.status()

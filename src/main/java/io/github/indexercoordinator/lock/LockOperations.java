@@ -134,7 +134,7 @@ public record LockOperations(LockStores stores) {
     public Future<Changed> pauseAtLeast(String indexer, Pause.Order order) {
         return change(indexer, status -> {
             Pause next = status.ledger().pause().followedBy(order, status.clock());
-            return status.ledger().pause().until() > next.until() ? status.ledger() : replacePause(status, next);
+            return status.ledger().pause().until() > next.until() ? status.ledger() : Suspensions.replacePause(ExtendedPause.keep(status.ledger(), next, status.clock()), next, status.clock());
         });
     }
 
@@ -143,10 +143,10 @@ public record LockOperations(LockStores stores) {
         return change(indexer, LockOperations::resumed);
     }
 
-    /** Ends a job's pause only if it has this reason. */
+    /** Ends a job's pause only if it has this reason. A shorter pause that {@link #pauseAtLeast} replaced continues. */
     public Future<Changed> resume(String indexer, String reason) {
         return change(
-                indexer, status -> status.ledger().pause().reason().equals(reason) ? resumed(status) : status.ledger());
+                indexer, status -> status.ledger().pause().reason().equals(reason) ? replacePause(status, ExtendedPause.restored(status.ledger(), status.clock())) : status.ledger());
     }
 
     private static Ledger resumed(LockStatus status) {

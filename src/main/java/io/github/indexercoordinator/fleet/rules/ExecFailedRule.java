@@ -48,7 +48,7 @@ final class ExecFailedRule implements HealthRule {
                         SUBJECT,
                         "The deployment (exec --all) " + what + " on " + failure.node(),
                         "Check the caller's log on " + failure.node()
-                                + " and deploy again. To stop jobs from running meanwhile: indexer-coordinator pause --all")
+                                + " and deploy again. To stop jobs from running meanwhile: indexer-coordinator pause --all --keep-longer")
                 .withSince(failure.at());
     }
 }

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.fleet.rules;
 
+import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.lock.Pause;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.ObservedFleet;
@@ -91,4 +93,22 @@ assertThat(fleet.trigger("web1", "a", "t1")).isEqualTo("skipped paused");
 assertThat(fleet.trigger("web1", "b", "t2")).startsWith("lock-won");
 }
 
+
+
+@ParameterizedTest
+@ValueSource(ints = {1, 9})
+void scriptThatPausesAndResumesLeavesAnOperatorsPauseAlone(int hours) throws Exception {
+ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
+shop.pause("a", Duration.ofHours(hours));
+Pause before = fleet.ledger("a").pause();
+for (int failure = 0; failure < 2; failure++) {
+fleet.advanceSeconds(10);
+Eventually.answer(fleet.operations().pauseAtLeast("a", new Pause.Order(Duration.ofHours(4), "script", "deploy")));
+assertThat(shop.status("a").pausedFor().orElseThrow()).isGreaterThanOrEqualTo(Duration.ofHours(4));
+}
+
+Eventually.answer(fleet.operations().resume("a", "deploy"));
+
+assertThat(fleet.ledger("a").pause()).extracting(Pause::by, Pause::until).containsExactly("ops", before.until());
+}
 }
