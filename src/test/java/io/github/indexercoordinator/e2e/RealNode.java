@@ -2,6 +2,7 @@ package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.Ports;
 import java.io.IOException;
@@ -22,9 +23,29 @@ record RealNode(String name, CoordinatorProcess process, int port) {
     /** Starts it; its configuration lies in the folder. */
     static RealNode start(String name, Path folder, String settings) throws IOException {
         int port = Ports.free();
-        String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(name, port);
-        Path file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);
+        Path file = configure(name, port, folder, settings);
         return new RealNode(name, CoordinatorProcess.start(folder, "-c", file.toString(), "run"), port);
+    }
+
+    @CanIgnoreReturnValue
+    private static Path configure(String name, int port, Path folder, String settings) throws IOException {
+        String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(name, port);
+        return Files.writeString(folder.resolve(name + ".yaml"), own + settings);
+    }
+
+    /** Replaces its settings, and waits until it has applied them. */
+    void reload(Path folder, String settings) throws Exception {
+        long before = reloads();
+        configure(name, port, folder, settings);
+        process.signal("HUP");
+        eventually(name + " has reloaded", () -> reloads() > before);
+    }
+
+    private long reloads() {
+        return printed()
+                .lines()
+                .filter(line -> line.contains("configuration reloaded"))
+                .count();
     }
 
     void awaitReady() throws Exception {
