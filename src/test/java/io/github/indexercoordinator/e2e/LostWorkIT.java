@@ -1,0 +1,89 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.testing.RedisProcess;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Pauses, data losses and killed child processes do not lose work silently on a real node. */
+@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
+final class LostWorkIT extends InstalledFleetSite {
+    @Test
+    void resumeNamesTheJobThatLostATrigger() throws Exception {
+        fleet.define("backup", "");
+        fleet.define("feed", "");
+        fleet.start(Setup.REDIS, 1);
+        fleet.operate("pause", "--all");
+        assertThat(fleet.trigger("backup", "nightly").getString("reason")).isEqualTo("paused");
+
+        assertThat(fleet.operate("resume", "--all")).matches("""
+                backup: resumed; it missed a trigger at .*: indexer-coordinator trigger backup
+                feed: resumed
+                """);
+
+        pollSlowly("the missed run is shown", () -> fleet.problems().equals(List.of("missed-run backup")));
+        assertThat(fleet.journal()).isEmpty();
+        fleet.run("backup", "by-hand");
+        pollSlowly("the run makes up for it", () -> fleet.problems().isEmpty());
+        assertThat(fleet.notifications()).isEmpty();
+    }
+
+    @Test
+    void theNewestPauseOrResumeWinsAfterRedisHasLostItsData() throws Exception {
+        List<String> jobs = List.of("resumed", "paused", "untouched");
+        jobs.forEach(job -> fleet.define(job, ""));
+        fleet.start(Setup.REDIS, 1);
+        // Several changes, so that a count of them would outrank the first change after the loss.
+        fleet.operate("pause", "--all");
+        fleet.operate("resume", "--all");
+        fleet.operate("pause", "resumed", "untouched");
+        for (String job : jobs) {
+            fleet.trigger(job, "before"); // The node now remembers the job's ledger.
+        }
+        fleet.awaitDone("paused", "before");
+
+        // The node is frozen, so that the commands find an empty Redis.
+        fleet.node(1).process().signal("STOP");
+        RedisProcess redis = fleet.stores.redisServer();
+        redis.kill();
+        assertThat(redis.start().ask("DBSIZE")).isEqualTo("0");
+        fleet.operate("resume", "resumed");
+        fleet.operate("pause", "paused");
+        fleet.node(1).process().signal("CONT");
+
+        pollSlowly("the node has restored the ledgers", () -> isPausedInRedis("untouched"));
+        assertThat(fleet.trigger("untouched", "after").getString("reason")).isEqualTo("paused");
+        assertThat(fleet.trigger("paused", "after").getString("reason")).isEqualTo("paused");
+        fleet.run("resumed", "after");
+        assertThat(fleet.journal()).containsExactly("paused", "resumed");
+    }
+
+    private boolean isPausedInRedis(String job) throws Exception {
+        return fleet.stores
+                .redisServer()
+                .ask("HGET", "{indexer_lock:" + job + "}:ledger", "ledger")
+                .contains("pause");
+    }
+
+    @Test
+    void aRunWhoseChildrenWereKilledIsReported() throws Exception {
+        fleet.define("export", "command: [sh, -c, 'test -e fixed || { sleep 600 & }'], waitForChildren: 2s");
+        fleet.start(Setup.REDIS, 1);
+
+        fleet.run("export", "first");
+
+        fleet.awaitNotifications(1, "opened killed-children export: export left child processes running on web1");
+        assertThat(fleet.problems()).containsExactly("killed-children export");
+        Files.createFile(fleet.file("fixed"));
+        fleet.run("export", "second");
+        pollSlowly("a clean run ends the problem", () -> fleet.problems().isEmpty());
+    }
+}
