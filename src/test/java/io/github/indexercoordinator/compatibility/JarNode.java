@@ -64,7 +64,8 @@ final class JarNode implements AutoCloseable {
         }
     }
 
-    private ProcessBuilder program(String... arguments) {
+    /** A subcommand of the node's release with the node's configuration. */
+    ProcessBuilder program(String... arguments) {
         ProcessBuilder builder = Programs.java("-jar", jar.toString(), "-c", file.toString());
         builder.command().addAll(List.of(arguments));
         builder.environment().put("XDG_STATE_HOME", folder.toString());

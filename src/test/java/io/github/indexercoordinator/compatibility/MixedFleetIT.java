@@ -1,0 +1,247 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Release 0.2 knows no deployment lock, reservations or cancellations, but can share the lock stores with them. */
+@Tag("slow")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Execution(ExecutionMode.CONCURRENT)
+final class MixedFleetIT {
+    private static final String SETTINGS = """
+            lock: { ttl: 8s, heartbeat: 500ms, killGrace: 500ms, minInterval: 0s }
+            defaults: { directory: ., command: [sh, work.sh, '{indexer}'] }
+            indexers:
+              price: { group: catalog }
+              stock: { group: catalog, whenBusy: queue }
+              payments: { onInterrupt: fail }
+              export: { command: [sh, -c, 'echo export >> journal; sleep 600 &'], waitForChildren: 0s }
+            """;
+
+    /** Runs while the file {@code NAME.hold} exists. Everything except {@code payments} excludes everything else. */
+    private static final String WORK = """
+            exec 7>>shop
+            [ "$1" = payments ] || flock --nonblock 7 || echo "$1" >> overlaps
+            echo "$1" >> journal
+            while [ -e "$1.hold" ]; do sleep 0.1; done
+            """;
+
+    private static final List<String> NEW_FIELDS = List.of(
+            "pauses",
+            "dropped",
+            "idOrder",
+            "interruptions",
+            "abandoned",
+            "killedChildren",
+            "cancelled",
+            "failure",
+            "period");
+
+    @AutoClose
+    private final TestStores stores = new TestStores();
+
+    private final List<JarNode> nodes = new ArrayList<>();
+    private final List<Process> commands = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stopEverything() {
+        commands.forEach(Process::destroy);
+        nodes.forEach(JarNode::stop);
+        commands.forEach(command -> command.destroyForcibly().onExit().join());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS", "MYSQL"})
+    void bothReleasesExcludeEachOtherAndTheFleetCanRollBack(Setup setup) throws Exception {
+        Files.writeString(folder.resolve("work.sh"), WORK);
+        Files.createFile(folder.resolve("journal"));
+        JarNode old = startNode("web1", setup, Release.V0_2.jar());
+        JarNode current = startNode("web2", setup, Release.CURRENT_JAR);
+
+        checkRunThenDeployment(old, current, "old-first");
+        checkRunThenDeployment(current, old, "current-first");
+        checkPause(current, old, "paused-by-current");
+        checkPause(old, current, "paused-by-old");
+
+        old.stop();
+        writeNewFields(current);
+        current.stop();
+        assertThat(storedLedgers(setup))
+                .contains("#deployment", "#reserved")
+                .contains(NEW_FIELDS.stream().map(field -> '"' + field + '"').toList());
+        old.start(Release.V0_2.jar());
+        checkRolledBack(old);
+
+        assertThat(folder.resolve("overlaps")).doesNotExist();
+    }
+
+    /** One release runs a job. The other one's deployment waits for it, and then excludes the first release. */
+    private void checkRunThenDeployment(JarNode runner, JarNode deployer, String id) throws Exception {
+        startLongRun(runner, "price", id);
+        assertThat(deployer.trigger("price", id + "-again").getMap())
+                .containsEntry("event", "skipped")
+                .containsEntry("holder", runner.get("/api/indexers/price").getString("node"));
+        assertThat(exitCode(start(deployer, "exec", "--all", "--", "sh", "work.sh", "refused")))
+                .isEqualTo(75);
+
+        Files.createFile(folder.resolve(id + ".hold"));
+        Process deployment = start(deployer, "exec", "--all", "--wait=1m", "--", "sh", "work.sh", id);
+        finish("price");
+        pollSlowly("the deployment has started", () -> journal().contains(id));
+        assertThat(exitCode(start(runner, "exec", "--all", "--", "sh", "work.sh", "refused")))
+                .isEqualTo(75);
+        assertThat(runner.trigger("stock", id).getString("event")).isEqualTo("queued");
+        finish(id);
+        assertThat(exitCode(deployment)).isZero();
+        runner.awaitDone("stock", id);
+
+        assertThat(journal()).endsWith("price", id, "stock");
+    }
+
+    /** One release pauses a job, and the other one resumes it. */
+    private void checkPause(JarNode pauser, JarNode resumer, String id) throws Exception {
+        assertThat(pauser.http("PUT", "/api/pauses/stock", "").statusCode()).isEqualTo(200);
+        for (JarNode node : nodes) {
+            assertThat(node.trigger("stock", id).getString("reason")).isEqualTo("paused");
+        }
+        assertThat(resumer.command("resume", "stock")).startsWith("stock: resumed");
+        run(pauser, "stock", id + "-resumed");
+    }
+
+    /** Leaves {@code price} with an interrupted run, and {@code stock} paused. */
+    private void writeNewFields(JarNode node) throws Exception {
+        run(node, "export", "leaves-children");
+
+        startLongRun(node, "price", "cancelled");
+        node.trigger("price", "covered");
+        Process failing = start(node, "exec", "--all", "--wait=1m", "--", "false");
+        eventually("the deployment waits", () -> output(failing).contains("waiting for"));
+        assertThat(node.http("POST", "/api/cancellations/price", "").statusCode())
+                .isEqualTo(200);
+        assertThat(exitCode(failing)).isEqualTo(1);
+        finish("price");
+        node.command("exec", "--all", "--wait=1m", "--", "true");
+
+        node.http("PUT", "/api/pauses/stock", "");
+        node.trigger("stock", "dropped");
+
+        startLongRun(node, "payments", "abandoned");
+        startLongRun(node, "price", "interrupted");
+        long runs = runsOf("price");
+        node.start(Release.CURRENT_JAR);
+        pollSlowly("the interrupted run is repeated", () -> runsOf("price") > runs);
+    }
+
+    private void checkRolledBack(JarNode old) throws Exception {
+        finish("price");
+        finish("payments");
+        old.awaitDone("price", "interrupted");
+        assertThat(old.trigger("price", "interrupted").getString("reason")).isEqualTo("duplicate");
+        assertThat(old.trigger("stock", "still-paused").getString("reason")).isEqualTo("paused");
+        old.command("resume", "--all");
+        for (String job : List.of("price", "stock", "payments", "export")) {
+            run(old, job, "rolled-back");
+        }
+        old.command("exec", "--all", "--wait=1m", "--", "sh", "work.sh", "rolled-back");
+
+        assertThat(journal()).endsWith("price", "stock", "payments", "export", "rolled-back");
+        assertThat(runsOf("payments")).as("the abandoned run is not repeated").isEqualTo(2);
+        assertThat(old.command("status")).contains("payments").doesNotContain("#deployment", "#reserved");
+        pollSlowly("there is no problem", () -> old.problems().isEmpty());
+        assertThat(old.log()).doesNotContain("level=error", "Exception");
+    }
+
+    /** The names and contents of all ledgers. */
+    private String storedLedgers(Setup setup) throws Exception {
+        if (setup == Setup.MYSQL) {
+            return stores.mysql()
+                    .tell("SET group_concat_max_len = 1000000;"
+                            + " SELECT CONVERT(GROUP_CONCAT(name, ledger) USING utf8mb4) FROM indexer_lock");
+        }
+        StringBuilder ledgers = new StringBuilder();
+        for (String key : stores.redis().list("KEYS", "*:ledger")) {
+            ledgers.append(key).append(stores.redis().tell("HGET", key, "ledger"));
+        }
+        return ledgers.toString();
+    }
+
+    private JarNode startNode(String name, Setup setup, Path jar) throws Exception {
+        JarNode node = new JarNode(name, folder, stores.yaml(setup) + SETTINGS);
+        nodes.add(node);
+        node.start(jar);
+        return node;
+    }
+
+    private void run(JarNode node, String job, String id) throws Exception {
+        long before = runsOf(job);
+        JsonObject decision = node.trigger(job, id);
+        assertThat(decision.getString("event")).as("%s", decision).isIn("lock-won", "queued");
+        node.awaitDone(job, id);
+        assertThat(runsOf(job)).isEqualTo(before + 1);
+    }
+
+    private void startLongRun(JarNode node, String job, String id) throws Exception {
+        long before = runsOf(job);
+        Files.createFile(folder.resolve(job + ".hold"));
+        node.trigger(job, id);
+        pollSlowly(job + " has started", () -> runsOf(job) > before);
+    }
+
+    private void finish(String work) throws IOException {
+        Files.delete(folder.resolve(work + ".hold"));
+    }
+
+    private List<String> journal() throws IOException {
+        return Files.readAllLines(folder.resolve("journal"));
+    }
+
+    private long runsOf(String job) throws IOException {
+        return journal().stream().filter(job::equals).count();
+    }
+
+    private Process start(JarNode node, String... arguments) throws IOException {
+        Process command = node.program(arguments)
+                .redirectErrorStream(true)
+                .redirectOutput(outputFile(commands.size()).toFile())
+                .start();
+        commands.add(command);
+        return command;
+    }
+
+    private int exitCode(Process command) throws Exception {
+        assertThat(command.waitFor(1, TimeUnit.MINUTES))
+                .as("still running: %s", output(command))
+                .isTrue();
+        return command.exitValue();
+    }
+
+    private String output(Process command) throws IOException {
+        return Files.readString(outputFile(commands.indexOf(command)));
+    }
+
+    private Path outputFile(int command) {
+        return folder.resolve("command" + command + ".log");
+    }
+}
