@@ -6,19 +6,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** What was found in many schedules: how often, and the seeds of the first. */
-final class Findings {
+public final class Findings {
     private static final int SEEDS = 4;
 
     private final Map<String, Long> counts = new TreeMap<>();
     private final Map<String, List<Long>> seeds = new TreeMap<>();
     private long seed;
 
-    void begin(long next) {
+    public void begin(long next) {
         seed = next;
         count("schedules");
     }
 
-    void count(String what) {
+    public void count(String what) {
         count(what, 1);
     }
 
@@ -27,7 +27,7 @@ final class Findings {
     }
 
     /** Something to be looked at. */
-    void note(String what) {
+    public void note(String what) {
         count(what);
         List<Long> some = seeds.computeIfAbsent(what, first -> new ArrayList<>());
         if (some.size() < SEEDS && !some.contains(seed)) {
@@ -48,11 +48,11 @@ final class Findings {
         return Map.copyOf(counts);
     }
 
-    long of(String what) {
+    public long of(String what) {
         return counts.getOrDefault(what, 0L);
     }
 
-    long startingWith(String prefix) {
+    public long startingWith(String prefix) {
         return counts.keySet().stream()
                 .filter(what -> what.startsWith(prefix))
                 .mapToLong(this::of)
@@ -60,11 +60,11 @@ final class Findings {
     }
 
     /** What must never happen, with seeds that show it; empty: nothing. */
-    List<String> faults() {
+    public List<String> faults() {
         return lines().stream().filter(line -> line.startsWith("FAULT")).toList();
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return counts.entrySet().stream()
                 .map(found -> found.getKey() + ": " + found.getValue()
                         + (seeds.containsKey(found.getKey()) ? ", as in seeds " + seeds.get(found.getKey()) : ""))

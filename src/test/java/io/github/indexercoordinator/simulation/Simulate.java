@@ -3,14 +3,18 @@ package io.github.indexercoordinator.simulation;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.github.indexercoordinator.run.JobWorker;
+import io.github.indexercoordinator.simulation.due.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.slf4j.LoggerFactory;
 
-/** Runs many schedules, and says what was found; or tells one. */
-final class Simulate {
+/** Runs many seeds of a simulation and prints the findings, or prints the trace of one seed. */
+public final class Simulate {
+    /** Selects the simulation of due runs. Any other name is a {@link Fleet} of the lock simulation. */
+    public static final String DUE_RUNS = "due";
+
     private static final int USUAL = 20_000;
     private static final int AT_ONCE = 100;
 
@@ -20,7 +24,7 @@ final class Simulate {
     public static void main(String[] arguments) {
         long schedules = USUAL;
         long first = 1;
-        List<Fleet> fleets = new ArrayList<>();
+        List<String> fleets = new ArrayList<>();
         for (String argument : arguments) {
             String value = argument.substring(argument.indexOf('=') + 1);
             if (argument.startsWith("--schedules=")) {
@@ -31,27 +35,39 @@ final class Simulate {
                 first = Long.parseLong(value);
                 schedules = 0;
             } else {
-                fleets.add(Fleet.of(argument));
+                fleets.add(argument);
             }
         }
+        if (fleets.isEmpty()) {
+            Fleet.ALL.forEach(fleet -> fleets.add(fleet.name()));
+            fleets.add(DUE_RUNS);
+        }
         boolean faultless = true;
-        for (Fleet fleet : fleets.isEmpty() ? Fleet.ALL : fleets) {
+        for (String fleet : fleets) {
             Findings findings = schedules == 0 ? told(fleet, first) : found(fleet, first, schedules);
-            System.out.println("== " + fleet.name());
+            System.out.println("== " + fleet);
             findings.lines().forEach(line -> System.out.println("   " + line));
             faultless &= findings.faults().isEmpty();
         }
         System.exit(faultless ? 0 : 1);
     }
 
-    private static Findings told(Fleet fleet, long seed) {
+    private static Findings told(String fleet, long seed) {
         Findings findings = new Findings();
-        Schedule.run(seed, fleet, findings, true);
+        run(seed, fleet, findings, true);
         return findings;
     }
 
+    private static void run(long seed, String fleet, Findings findings, boolean traced) {
+        if (fleet.equals(DUE_RUNS)) {
+            History.run(seed, findings, traced);
+        } else {
+            Schedule.run(seed, Fleet.of(fleet), findings, traced);
+        }
+    }
+
     /** What is found in so many schedules; on all cores. */
-    static Findings found(Fleet fleet, long first, long schedules) {
+    public static Findings found(String fleet, long first, long schedules) {
         // Thousands of runs are abandoned on purpose, and each would log an error.
         Logger jobLog = (Logger) LoggerFactory.getLogger(JobWorker.class);
         jobLog.setLevel(Level.OFF);
@@ -62,7 +78,7 @@ final class Simulate {
         }
     }
 
-    private static Findings runAll(Fleet fleet, long first, long schedules) {
+    private static Findings runAll(String fleet, long first, long schedules) {
         Findings all = new Findings();
         LongStream.range(0, (schedules + AT_ONCE - 1) / AT_ONCE)
                 .parallel()
@@ -70,7 +86,7 @@ final class Simulate {
                     Findings findings = new Findings();
                     long begin = first + part * AT_ONCE;
                     for (long seed = begin; seed < Math.min(begin + AT_ONCE, first + schedules); seed++) {
-                        Schedule.run(seed, fleet, findings, false);
+                        run(seed, fleet, findings, false);
                     }
                     return findings;
                 })
@@ -80,6 +96,6 @@ final class Simulate {
 
     /** How often each thing is found in a range of schedules. */
     static Map<String, Long> counts(String fleet, long first, long schedules) {
-        return found(Fleet.of(fleet), first, schedules).counts();
+        return found(fleet, first, schedules).counts();
     }
 }

@@ -26,7 +26,7 @@ final class SimulationTest {
     @ParameterizedTest
     @MethodSource("fleets")
     void firstSchedulesHaveNoFault(Fleet fleet) {
-        assertThat(Simulate.found(fleet, 1, FIRST_SCHEDULES).faults()).isEmpty();
+        assertThat(Simulate.found(fleet.name(), 1, FIRST_SCHEDULES).faults()).isEmpty();
     }
 
     @Tag("slow")
@@ -37,7 +37,7 @@ final class SimulationTest {
         int schedules = fleet.redlock() || fleet.drains() || fleet.atMostOnce() || fleet.followsUp() || fleet.instant()
                 ? SCHEDULES / 4
                 : SCHEDULES;
-        Findings found = Simulate.found(fleet, FIRST_SCHEDULES + 1, schedules);
+        Findings found = Simulate.found(fleet.name(), FIRST_SCHEDULES + 1, schedules);
         assertEquals(List.of(), found.faults());
         assertEquals(schedules, found.of("schedules"));
         assertThat(found.of("resumed runs") > 0).isEqualTo(fleet.resumes());

@@ -5,10 +5,12 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /** Virtual time, in µs, and chance. */
-final class World {
-    static final long MS = 1000;
+public final class World {
+    public static final long MS = 1000;
+    public static final long SECOND = 1000 * MS;
+    public static final long MINUTE = 60 * SECOND;
 
-    final Random random;
+    public final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final boolean told;
     private long now;
@@ -22,40 +24,41 @@ final class World {
     }
 
     /** @param told whether what happens is printed */
-    World(long seed, boolean told) {
+    public World(long seed, boolean told) {
         random = new Random(seed * 7919 + 17);
         this.told = told;
     }
 
-    long now() {
+    public long now() {
         return now;
     }
 
-    void after(long delay, Runnable action) {
+    public void after(long delay, Runnable action) {
         at(now + delay, action);
     }
 
-    void at(long time, Runnable action) {
+    public void at(long time, Runnable action) {
         events.add(new Event(Math.max(time, now), count++, action));
     }
 
-    void run(long end) {
-        for (Event next = events.poll(); next != null && next.at() <= end; next = events.poll()) {
+    public void run(long end) {
+        while (!events.isEmpty() && events.element().at() <= end) {
+            Event next = events.remove();
             now = next.at();
             next.action().run();
         }
     }
 
-    long upTo(long most) {
+    public long upTo(long most) {
         return most <= 0 ? 0 : (long) (random.nextDouble() * most);
     }
 
-    boolean chance(double share) {
+    public boolean chance(double share) {
         return random.nextDouble() < share;
     }
 
     @FormatMethod
-    void tell(String what, Object... details) {
+    public void tell(String what, Object... details) {
         if (told) {
             System.out.printf("%9.3f %s%n", now / 1e6, what.formatted(details));
         }

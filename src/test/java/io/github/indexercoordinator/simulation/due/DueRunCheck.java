@@ -1,0 +1,179 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MS;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The rule: each due run is covered by a run of its job, is cancelled by an operator, or a problem names the job. */
+final class DueRunCheck {
+    /** How long a trigger may take from its sender to a node's decision. */
+    private static final long DELIVERY = 50 * MS;
+
+    private final World world;
+    private final Facts facts;
+    private final Function<String, IndexerSettings> jobs;
+    private final List<Due> all = new ArrayList<>();
+    private final List<Due> open = new ArrayList<>();
+
+    enum Cause {
+        SLOT("slot"),
+        TRIGGER("trigger"),
+        /** A crontab line that {@code expectEvery} describes did not fire. */
+        EXPECTED("expected run"),
+        /** The job must run again, by a retry or otherwise, or be reported. */
+        FAILURE("failure or retry"),
+        DEPENDENT("dependent run");
+
+        private final String label;
+
+        Cause(String label) {
+            this.label = label;
+        }
+    }
+
+    /** One reason for a job to run. */
+    static final class Due {
+        final String job;
+        final Cause cause;
+        final long at;
+        final String id;
+        /** Whether a node has promised a run. */
+        boolean accepted;
+
+        boolean droppedByPause;
+
+        Due(String job, Cause cause, long at, String id) {
+            this.job = job;
+            this.cause = cause;
+            this.at = at;
+            this.id = id;
+        }
+
+        @Override
+        public String toString() {
+            return "%s %s of %s at %.3f".formatted(cause.label, id, job, at / 1e6);
+        }
+    }
+
+    DueRunCheck(World world, Facts facts, Function<String, IndexerSettings> jobs) {
+        this.world = world;
+        this.facts = facts;
+        this.jobs = jobs;
+    }
+
+    @CanIgnoreReturnValue
+    Due add(String job, Cause cause, long at, String id) {
+        Due due = new Due(job, cause, at, id);
+        world.tell("DUE %s", due);
+        facts.count("due: " + cause.label);
+        all.add(due);
+        open.add(due);
+        return due;
+    }
+
+    /** A trigger becomes due with the first reply that accepts it, or that drops it because of a pause. */
+    void answered(Trigger trigger, long sentAt, JsonObject decision) {
+        String reason = decision.getString("event").equals("skipped") ? decision.getString("reason") : "";
+        boolean accepted = Set.of("", "held", "duplicate").contains(reason);
+        boolean paused = reason.equals("paused");
+        if (trigger.followUp().isPresent() || !(accepted || paused)) {
+            return;
+        }
+        String id = trigger.id().orElse("");
+        Due due = all.stream()
+                .filter(known -> known.job.equals(trigger.indexer()) && !id.isEmpty() && known.id.equals(id))
+                .findFirst()
+                .orElseGet(() -> add(trigger.indexer(), Cause.TRIGGER, sentAt, id));
+        due.accepted |= accepted;
+        due.droppedByPause |= paused;
+    }
+
+    /** Drops what was due for the job before an operator cancelled it. A failure must still be reported. */
+    void cancelled(String job) {
+        open.removeIf(due -> due.job.equals(job) && due.cause != Cause.FAILURE);
+    }
+
+    /** Whether a run that starts now has a reason that no earlier run has served. */
+    boolean needsRun(String job) {
+        return open.stream().anyMatch(due -> due.job.equals(job) && !isCovered(due));
+    }
+
+    /** What was due until this time and is neither covered nor cancelled. */
+    List<Due> uncovered(long until) {
+        open.removeIf(this::isCovered);
+        return open.stream().filter(due -> due.at <= until).toList();
+    }
+
+    private boolean isCovered(Due due) {
+        return facts.any(work -> work.countsFor(due.job) && covers(work, due));
+    }
+
+    private boolean covers(Work work, Due due) {
+        if (due.cause == Cause.FAILURE) {
+            return work.completed() && work.endedAt > due.at;
+        }
+        if (work.kind != Work.Kind.RUN) {
+            // An exec of one job makes up for a run that was missed, but not for one that a node has promised.
+            return !due.accepted && due.cause != Cause.DEPENDENT && !work.isRunning() && work.endedAt >= due.at;
+        }
+        // Revoking a run cancels what it would have covered.
+        if (!work.completed() && !work.stoppedByOperator()) {
+            return false;
+        }
+        if (work.startedAt >= due.at) {
+            return true;
+        }
+        IndexerSettings job = jobs.apply(due.job);
+        if (due.cause == Cause.DEPENDENT) {
+            return false;
+        }
+        if (due.cause == Cause.EXPECTED) {
+            return work.endedAt >= due.at;
+        }
+        if (job.whenBusy() == WhenBusy.QUEUE) {
+            return work.startedAt >= due.at - 2 * DELIVERY;
+        }
+        boolean withinMinInterval =
+                due.id.isEmpty() && work.startedAt >= due.at - job.minInterval().toMillis() * MS;
+        return withinMinInterval || lockHeldUntil(work) >= due.at;
+    }
+
+    /** {@code whenBusy: skip} applies until the result is stored, which a store outage can delay. */
+    private static long lockHeldUntil(Work work) {
+        return work.releasedAt == Work.NEVER ? work.endedAt : work.releasedAt;
+    }
+
+    /** Classifies a due run that never happened and that no problem names. */
+    void lost(Due due) {
+        if (facts.forgottenByAll(due.job, due.at)) {
+            facts.exception("due run forgotten by the store and by every node that knew of it", due);
+        } else {
+            facts.fault(due.cause.label + " lost" + circumstance(due), due);
+        }
+    }
+
+    private String circumstance(Due due) {
+        Predicate<Work> blockingExec =
+                work -> work.kind != Work.Kind.RUN && work.jobs.contains(due.job) && work.endedAt >= due.at;
+        if (due.droppedByPause && !due.accepted) {
+            return " in a pause";
+        }
+        if (facts.any(blockingExec.and(Work::stoppedByOperator))) {
+            return " after an exec was revoked";
+        }
+        if (facts.any(blockingExec.and(work -> work.startedAt <= due.at))) {
+            return " during an exec";
+        }
+        return facts.lossOf(due.at).isPresent() ? " after a data loss" : "";
+    }
+}

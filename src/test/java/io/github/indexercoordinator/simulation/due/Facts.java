@@ -1,0 +1,78 @@
+package io.github.indexercoordinator.simulation.due;
+
+import io.github.indexercoordinator.simulation.Findings;
+import io.github.indexercoordinator.simulation.World;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** What really happened in a history. The checks compare the nodes' behavior with this, and never with a ledger. */
+final class Facts {
+    final List<Work> works = new ArrayList<>();
+    /** Every node process that was ever started. */
+    final List<Host> nodeHosts = new ArrayList<>();
+
+    final Store store;
+
+    private final World world;
+    private final Findings findings;
+    private final Set<String> noted = new HashSet<>();
+
+    Facts(World world, Store store, Findings findings) {
+        this.world = world;
+        this.store = store;
+        this.findings = findings;
+    }
+
+    /** Records a violation, at most once for each history. */
+    void fault(String what, Object detail) {
+        note("FAULT " + what, detail);
+    }
+
+    /** Records a documented exception, at most once for each history. */
+    void exception(String what, Object detail) {
+        note("exception: " + what, detail);
+    }
+
+    private void note(String what, Object detail) {
+        if (noted.add(what)) {
+            world.tell("%s: %s", what, detail);
+            findings.note(what);
+        }
+    }
+
+    void count(String what) {
+        findings.count(what);
+    }
+
+    boolean any(Predicate<Work> test) {
+        for (Work work : works) {
+            if (test.test(work)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Optional<Work> withToken(String token) {
+        return works.stream().filter(work -> work.token.equals(token)).findFirst();
+    }
+
+    /** The first data loss that erased a write of this time. */
+    Optional<Store.DataLoss> lossOf(long writtenAt) {
+        return store.losses().stream()
+                .filter(loss -> loss.keptUntil() <= writtenAt && writtenAt <= loss.at())
+                .findFirst();
+    }
+
+    /** Whether the store lost a job's state of this time, and no node that had read it is still running. */
+    boolean forgottenByAll(String job, long writtenAt) {
+        return store.losses().stream()
+                .filter(loss -> writtenAt <= loss.at())
+                .anyMatch(loss -> nodeHosts.stream()
+                        .noneMatch(host -> host.isAlive() && host.readBetween(job, writtenAt, loss.at())));
+    }
+}

@@ -1,0 +1,291 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MINUTE;
+import static io.github.indexercoordinator.simulation.World.MS;
+import static io.github.indexercoordinator.simulation.World.SECOND;
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedCommand;
+import io.github.indexercoordinator.simulation.Findings;
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.github.indexercoordinator.trigger.TriggerSlot;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * One seeded history of a fleet. After the eventful minutes of its {@link Scenario}, it continues until every due run
+ * has happened or is reported. What is still open when the slowest health rule has had its time is a fault.
+ */
+public final class History {
+    /** Lets the last disruption end, and false recoveries show. */
+    private static final long SHORTEST = Scenario.LENGTH + 3 * MINUTE;
+    /** A job that waits is reported after an hour. */
+    private static final long LONGEST = SHORTEST + 75 * MINUTE;
+
+    final World world;
+    final Setup setup;
+    final Store store;
+    final Facts facts;
+    final DueRunCheck dueRuns;
+    final PauseCheck pauses;
+    final ProblemCheck problems;
+
+    private final boolean healthy;
+    private final boolean isLong;
+    private final Map<Integer, Node> nodes = new TreeMap<>();
+    private final Map<String, Double> failureRates = new HashMap<>();
+    private boolean jobAdded;
+
+    private History(long seed, Findings findings, boolean traced) {
+        world = new World(seed, traced);
+        setup = Setup.of(seed);
+        healthy = world.chance(0.15) && !setup.congested;
+        isLong = world.chance(0.04);
+        store = new Store(world, setup.redis, this::deliver);
+        facts = new Facts(world, store, findings);
+        dueRuns = new DueRunCheck(world, facts, this::settings);
+        pauses = new PauseCheck(world, facts);
+        problems = new ProblemCheck(world, facts, healthy);
+    }
+
+    /** @param traced whether everything that happens is printed */
+    public static void run(long seed, Findings findings, boolean traced) {
+        findings.begin(seed);
+        History history = new History(seed, findings, traced);
+        try {
+            history.run();
+        } catch (RuntimeException e) {
+            throw new IllegalStateException("in seed " + seed, e);
+        }
+    }
+
+    private void run() {
+        world.tell("%s history of:%n%s", healthy ? "healthy" : isLong ? "long" : "short", setup.yaml(false));
+        if (healthy) {
+            facts.count("healthy histories");
+        }
+        for (int i = 0; i < setup.nodes; i++) {
+            int index = i;
+            world.after(world.upTo(3 * SECOND), () -> startNode(index));
+        }
+        world.at(nextMinute(0), this::onFullMinute);
+        new Scenario(this).plan();
+        long end = SHORTEST;
+        world.run(end);
+        while (end < LONGEST && !isSettled()) {
+            end += 20 * SECOND;
+            world.run(end);
+        }
+        unreported().forEach(dueRuns::lost);
+        problems.unannounced().forEach(this::notAnnounced);
+    }
+
+    /** Whether nothing fails in this history. */
+    boolean isHealthy() {
+        return healthy;
+    }
+
+    /** Whether an {@code exec} may hang, and a trigger that a pause dropped must be notified and not just shown. */
+    boolean isLong() {
+        return isLong;
+    }
+
+    // The verdict
+
+    private boolean isSettled() {
+        return unreported().isEmpty() && problems.unannounced().isEmpty();
+    }
+
+    private List<DueRunCheck.Due> unreported() {
+        return dueRuns.uncovered(SHORTEST).stream()
+                .filter(due -> healthy || !isReported(due))
+                .toList();
+    }
+
+    private boolean isReported(DueRunCheck.Due due) {
+        if (isLong && due.droppedByPause && !due.accepted && !problems.isNotified(due.job)) {
+            return false;
+        }
+        return !liveNodes().isEmpty()
+                && liveNodes().stream()
+                        .allMatch(node -> node.problems().stream().anyMatch(problem -> names(problem, due.job)));
+    }
+
+    private static boolean names(Problem problem, String job) {
+        return problem.subject().equals(job);
+    }
+
+    private void notAnnounced(Work work) {
+        String what = work.kind == Work.Kind.RUN ? "abandoned run" : "failed deployment";
+        facts.fault(what + " caused no message", work);
+    }
+
+    // The configuration
+
+    /** The file on disk, which commands and starting nodes read. */
+    Configuration configuration() {
+        return setup.configuration(nodeName(0), jobAdded);
+    }
+
+    List<String> jobs() {
+        return List.copyOf(configuration().indexers().keySet());
+    }
+
+    IndexerSettings settings(String job) {
+        return requireNonNull(configuration().indexers().get(job));
+    }
+
+    boolean isAtMostOnce(String job) {
+        return settings(job).policy().onInterrupt() == OnInterrupt.FAIL;
+    }
+
+    /** Adds a job to the file, and reloads one node after the other. */
+    void addJob() {
+        if (!jobAdded) {
+            world.tell("RELOAD with a new job");
+            jobAdded = true;
+            long delay = 0;
+            for (Node node : liveNodes()) {
+                node.host.after(delay, () -> node.reload(setup.configuration(node.host.name, true)));
+                delay += world.upTo(2 * SECOND);
+            }
+        }
+    }
+
+    // Nodes
+
+    private static String nodeName(int index) {
+        return "web" + (index + 1);
+    }
+
+    List<Node> liveNodes() {
+        return nodes.values().stream().filter(node -> node.host.isAlive()).toList();
+    }
+
+    void startNode(int index) {
+        Node previous = nodes.get(index);
+        if (previous == null || !previous.host.isAlive()) {
+            world.tell("NODE %s starts", nodeName(index));
+            Node node = new Node(this, setup.configuration(nodeName(index), jobAdded));
+            nodes.put(index, node);
+            facts.nodeHosts.add(node.host);
+            node.start();
+        }
+    }
+
+    /** Completes when the node has exited. Fails if it is not serving. */
+    Future<?> stopNode(int index, long stopWait) {
+        Node node = requireNonNull(nodes.get(index));
+        if (!node.isServing()) {
+            return Future.failedFuture("already stopping or stopped");
+        }
+        world.tell("NODE %s stops", node.host.name);
+        return node.stop(stopWait);
+    }
+
+    void crashNode(int index) {
+        kill(requireNonNull(nodes.get(index)).host);
+    }
+
+    void kill(Host host) {
+        world.tell("KILL %s", host.name);
+        host.exit();
+        facts.works.stream().filter(work -> work.host == host).forEach(Work::stop);
+    }
+
+    private void deliver(JsonObject message) {
+        CoordinatorEvent event = EventReader.read(message).orElseThrow().event();
+        liveNodes().forEach(node -> node.host.after(MS, () -> node.receive(event, message)));
+    }
+
+    // Slots, triggers and runs
+
+    /** The first full minute of the wall clock after this time. */
+    static long nextMinute(long time) {
+        return Host.time(Host.instant(time).truncatedTo(ChronoUnit.MINUTES)) + MINUTE;
+    }
+
+    private void onFullMinute() {
+        Instant now = Host.instant(world.now());
+        for (IndexerSettings job : configuration().indexers().values()) {
+            if (job.schedule().filter(schedule -> schedule.next(now.minusSeconds(1)).equals(now)).isPresent()) {
+                String id = new TriggerSlot(Duration.ofMinutes(1)).id(now);
+                dueRuns.add(job.id(), DueRunCheck.Cause.SLOT, world.now(), id);
+            }
+        }
+        liveNodes().forEach(node -> node.host.after(world.upTo(5 * MS), node::pollSchedules));
+        world.after(MINUTE, this::onFullMinute);
+    }
+
+    void answered(Host node, Trigger trigger, long sentAt, JsonObject decision) {
+        String reason = decision.getString("reason", "");
+        world.tell(
+                "  %s answers %s of %s: %s %s",
+                node.name, trigger.id().orElse(trigger.source()), trigger.indexer(), decision.getString("event"), reason);
+        dueRuns.answered(trigger, sentAt, decision);
+        if (decision.getString("event").equals("skipped") && reason.equals("paused")) {
+            pauses.skippedAsPaused(trigger.indexer(), node);
+        }
+    }
+
+    Work startRun(Host node, GuardedCommand command, GuardTerm first) {
+        String job = requireNonNull(command.environment().get("INDEXER_ID"));
+        String token = requireNonNull(command.environment().get("INDEXER_LOCK_OWNER"));
+        Work work = new Work(world, Work.Kind.RUN, List.of(job), node, token, first);
+        pauses.started(job, node);
+        if (healthy && !dueRuns.needsRun(job)) {
+            facts.fault("healthy fleet ran a slot or trigger twice", work);
+        }
+        started(work);
+        double failureRate = failureRates.computeIfAbsent(job, any -> healthy || world.chance(0.6) ? 0.0 : 0.7);
+        long length = 50 * MS + world.upTo(world.chance(0.2) ? SECOND : setup.longestRun(job));
+        work.endAfter(length, world.chance(failureRate) ? Work.Outcome.FAILED : Work.Outcome.SUCCEEDED);
+        return work;
+    }
+
+    void started(Work work) {
+        facts.count(work.kind == Work.Kind.RUN ? "runs" : work.kind == Work.Kind.DEPLOYMENT ? "deployments" : "execs");
+        facts.works.add(work);
+        work.onExit(() -> exited(work));
+    }
+
+    private void exited(Work work) {
+        String job = work.jobs.get(0);
+        if (work.stoppedByOperator()) {
+            return;
+        }
+        if (work.outcome == Work.Outcome.FAILED && work.countsFor(job)) {
+            dueRuns.add(job, DueRunCheck.Cause.FAILURE, world.now(), "");
+        }
+        if (work.isRunOf(job) && isAtMostOnce(job) && work.outcome == Work.Outcome.KILLED) {
+            problems.expectMessage(work);
+        }
+    }
+
+    /** A success that its node could not record is repeated, so dependent runs are due only from the release. */
+    void released(CoordinatorEvent.Released event) {
+        facts.withToken(event.run().owner()).ifPresent(work -> {
+            work.releasedAt = world.now();
+            if (work.outcome == Work.Outcome.SUCCEEDED && event.succeeded() && !work.stoppedByOperator()) {
+                jobs().stream()
+                        .filter(job -> settings(job).policy().after().contains(event.indexerId()))
+                        .forEach(job -> dueRuns.add(job, DueRunCheck.Cause.DEPENDENT, work.endedAt, ""));
+            }
+        });
+    }
+}

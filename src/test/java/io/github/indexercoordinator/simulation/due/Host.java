@@ -1,0 +1,101 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MS;
+
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.Timers;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** One operating system process: a node from its start to its exit, or a command line. It provides time and tokens. */
+final class Host implements Timers {
+    /** The wall clock at the start of every history. */
+    static final Instant START = Instant.parse("2026-12-14T01:59:30Z");
+
+    final String name;
+
+    private final World world;
+    private final int pid;
+    /** By job, when this process's worker received replies about it, and so knew the stored state. */
+    private final Map<String, NavigableSet<Long>> reads = new HashMap<>();
+
+    private boolean alive = true;
+    private int tokens;
+
+    Host(World world, String name) {
+        this.world = world;
+        this.name = name;
+        pid = world.random.nextInt(4_000_000);
+    }
+
+    static Instant instant(long time) {
+        return START.plusMillis(time / MS);
+    }
+
+    static long time(Instant instant) {
+        return Duration.between(START, instant).toMillis() * MS;
+    }
+
+    boolean isAlive() {
+        return alive;
+    }
+
+    /** None of its timers fires any more, and it receives no more replies. */
+    void exit() {
+        alive = false;
+    }
+
+    void after(long delay, Runnable action) {
+        world.after(delay, () -> {
+            if (alive) {
+                action.run();
+            }
+        });
+    }
+
+    @Override
+    public Timer after(Duration delay, Runnable action) {
+        AtomicBoolean cancelled = new AtomicBoolean();
+        after(Math.max(1, delay.plusNanos(999_999).toMillis()) * MS, () -> {
+            if (!cancelled.get()) {
+                action.run();
+            }
+        });
+        return () -> cancelled.set(true);
+    }
+
+    Executor context() {
+        return task -> after(0, task);
+    }
+
+    BootClock clock() {
+        return () -> Duration.ofMillis(world.now() / (10 * MS) * 10);
+    }
+
+    InstantSource wallClock() {
+        return () -> instant(world.now());
+    }
+
+    String newToken() {
+        long number = 1_000_000_000_000_000L + pid * 10_000L + tokens++;
+        return name + ":" + pid + ":" + number;
+    }
+
+    void noteRead(String job) {
+        reads.computeIfAbsent(job, first -> new TreeSet<>()).add(world.now());
+    }
+
+    boolean readBetween(String job, long from, long to) {
+        NavigableSet<Long> times = reads.get(job);
+        return times != null && from <= to && !times.subSet(from, true, to, true).isEmpty();
+    }
+}

@@ -1,0 +1,284 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MS;
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.LocalProblems;
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.monitor.LocalNode;
+import io.github.indexercoordinator.fleet.monitor.PollerBridge;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.followup.FollowUpLoop;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.notify.RecordingNotifier;
+import io.github.indexercoordinator.records.SharedRecords;
+import io.github.indexercoordinator.run.JobPeers;
+import io.github.indexercoordinator.run.JobWorker;
+import io.github.indexercoordinator.run.RunOutputs;
+import io.github.indexercoordinator.run.RunPlans;
+import io.github.indexercoordinator.run.RunResources;
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.LedgerInvalidator;
+import io.github.indexercoordinator.store.RedisConnections;
+import io.github.indexercoordinator.trigger.SchedulePoller;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One node process. It connects the production classes as the real node's verticles do. */
+final class Node {
+    /**
+     * A real node polls every 3 s, which is too slow to simulate. This is the longest interval at which the monitor
+     * does not take itself for frozen.
+     */
+    private static final long HEALTH_INTERVAL = 8900 * MS;
+    /** Lets the notifier send what has waited for its batch window. */
+    private static final long NOTIFY_DELAY = 2100 * MS;
+
+    final Host host;
+
+    private final History history;
+    private final World world;
+    private final LiveConfiguration live;
+    private final Connection lockConnection;
+    private final EventJson json;
+    private final LedgerInvalidator invalidator;
+    private final RunResources resources;
+    private final Map<String, JobWorker> workers = new LinkedHashMap<>();
+    private final SchedulePoller schedules;
+    private final FollowUpLoop followUps;
+    private final PollerBridge monitor;
+    private final RecordingNotifier notifier;
+    private Optional<HealthReport> report = Optional.empty();
+    private boolean roundRequested;
+    private boolean draining;
+
+    Node(History history, Configuration configuration) {
+        this.history = history;
+        world = history.world;
+        host = new Host(world, configuration.node());
+        live = new LiveConfiguration(configuration);
+        json = new EventJson(host.name);
+        lockConnection = new Connection(world, history.store, host, Connection.Role.LOCKS);
+        LockOperations polls =
+                new LockOperations(new Connection(world, history.store, host, Connection.Role.POLLS).asStores());
+        LedgerCache ledgers = new LedgerCache(polls, host.clock());
+        SharedRecords records = new SharedRecords(List.of(history.store), 1);
+        invalidator = new LedgerInvalidator(ledgers, live::jobs);
+        resources = resources();
+        schedules = new SchedulePoller(live, this::trigger, host.wallClock().instant());
+        followUps = new FollowUpLoop(
+                host.name, ledgers, polls, this::trigger, host, host.wallClock(), Duration.ofSeconds(15));
+        monitor = monitor(polls, ledgers, records);
+        notifier = new RecordingNotifier(records, host.name, host.wallClock(), history.problems::sent);
+    }
+
+    private RunResources resources() {
+        return new RunResources(
+                host.name,
+                lockConnection.asStores(),
+                (command, first, output) -> history.startRun(host, command, first),
+                host.clock(),
+                host.wallClock(),
+                this::publish,
+                json,
+                store -> () -> {},
+                host::newToken,
+                world.random,
+                live.current()::lockKey,
+                live.current().triggers().remember(),
+                history.store.redis,
+                0,
+                new RunOutputs(host.clock()),
+                line -> line,
+                Optional.empty(),
+                RunPlans.ONE_COMMAND,
+                JobPeers.of(live, JobPeers.none().liveNodes()));
+    }
+
+    private PollerBridge monitor(LockOperations locks, LedgerCache ledgers, SharedRecords records) {
+        FleetSources sources = new FleetSources(
+                locks,
+                ledgers,
+                new StoreHealth(host.wallClock(), StoreHealth.Listener.NONE),
+                records,
+                Map.of(),
+                RedisConnections.eventNames(live.current()),
+                Optional.empty());
+        LocalNode local = new LocalNode(
+                "simulated",
+                host.name,
+                new LocalProblems(live.redactor()),
+                role -> role,
+                job -> Future.succeededFuture(""));
+        return new PollerBridge(live, sources, local, host.clock());
+    }
+
+    void start() {
+        live.jobs().values().forEach(this::startWorker);
+        followUps.watch(live.jobs().values());
+        monitorRegularly();
+    }
+
+    private void startWorker(IndexerSettings job) {
+        JobWorker worker = new JobWorker(job, resources, host, host.context());
+        workers.put(job.id(), worker);
+        worker.start();
+    }
+
+    /** Applies a configuration that adds jobs or changes them. */
+    void reload(Configuration next) {
+        if (draining || !host.isAlive()) {
+            return;
+        }
+        pollSchedules();
+        for (IndexerSettings job : next.indexers().values()) {
+            JobWorker worker = workers.get(job.id());
+            if (worker == null) {
+                startWorker(job);
+            } else if (!job.equals(live.jobs().get(job.id()))) {
+                worker.reconfigure(job);
+            }
+        }
+        live.replace(next);
+        followUps.watch(next.indexers().values());
+        requestRound();
+    }
+
+    /** Shuts down in order. Runs are interrupted after {@code stopWait}. Completes when the process has exited. */
+    Future<?> stop(long stopWait) {
+        draining = true;
+        host.after(stopWait, () -> workers.values().forEach(JobWorker::interrupt));
+        return Future.join(workers.values().stream().map(JobWorker::drain).toList())
+                .compose(drained -> {
+                    followUps.stop();
+                    return Future.join(
+                            workers.values().stream().map(JobWorker::stop).toList());
+                })
+                .compose(stopped -> notifier.close())
+                .compose(closed -> monitor.leave().otherwiseEmpty())
+                .andThen(left -> host.exit());
+    }
+
+    boolean isServing() {
+        return host.isAlive() && !draining;
+    }
+
+    // Triggers and events
+
+    void pollSchedules() {
+        schedules.poll(host.wallClock().instant());
+    }
+
+    void trigger(Trigger trigger) {
+        JobWorker worker = workers.get(trigger.indexer());
+        long sentAt = world.now();
+        if (worker != null) {
+            worker.trigger(trigger, decision -> history.answered(host, trigger, sentAt, decision));
+        }
+    }
+
+    private void publish(CoordinatorEvent event, boolean announced) {
+        if (event instanceof CoordinatorEvent.Heartbeat) {
+            return;
+        }
+        if (event instanceof CoordinatorEvent.Released released) {
+            history.released(released);
+        } else if (event instanceof CoordinatorEvent.Skipped skip && skip.reason() == SkipReason.UNAVAILABLE) {
+            monitor.triggerDropped(skip.indexerId());
+        }
+        observe(event);
+        if (!announced) {
+            history.store.publish(json.write(event));
+        }
+    }
+
+    /** Takes an event that Redis has published. */
+    void receive(CoordinatorEvent event, JsonObject message) {
+        observe(event);
+        JsonArray locks = message.getJsonArray("locks", JsonArray.of());
+        for (IndexerSettings job : live.jobs().values()) {
+            boolean queued = event instanceof CoordinatorEvent.Queued trigger
+                    && trigger.indexerId().equals(job.id());
+            if (queued || job.lockNames().stream().anyMatch(locks::contains)) {
+                requireNonNull(workers.get(job.id())).onEvent(message);
+            }
+        }
+    }
+
+    private void observe(CoordinatorEvent event) {
+        invalidator.onEvent(event);
+        if (event instanceof CoordinatorEvent.Released released) {
+            host.after(0, () -> followUps.onReleased(released));
+            if (!released.succeeded()) {
+                requestRound();
+            }
+        }
+    }
+
+    void serverRestarted() {
+        lockConnection.serverRestarted();
+    }
+
+    /** The connection to the store has failed or recovered. */
+    void storeChanged() {
+        invalidator.cache().invalidateAll();
+        monitor.storesChanged();
+        requestRound();
+        if (history.store.state() == Store.State.UP) {
+            workers.values().forEach(JobWorker::onReconnected);
+        }
+    }
+
+    // Health and notifications
+
+    /** The problems that this node showed last. */
+    List<Problem> problems() {
+        return report.map(HealthReport::problems).orElse(List.of());
+    }
+
+    private void monitorRegularly() {
+        runRound();
+        host.after(HEALTH_INTERVAL, this::monitorRegularly);
+    }
+
+    private void requestRound() {
+        if (!roundRequested) {
+            roundRequested = true;
+            host.after(world.upTo(200 * MS), () -> {
+                roundRequested = false;
+                runRound();
+            });
+        }
+    }
+
+    private void runRound() {
+        Future<HealthReport> round = monitor.evaluate();
+        if (!round.succeeded()) {
+            throw new IllegalStateException("the monitoring round did not succeed", round.cause());
+        }
+        HealthReport next = round.result();
+        boolean changed = !next.problems().equals(problems());
+        report = Optional.of(next);
+        history.problems.reported(host, next);
+        notifier.update(next);
+        if (changed) {
+            host.after(NOTIFY_DELAY, () -> report.ifPresent(notifier::update));
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MINUTE;
+import static io.github.indexercoordinator.simulation.World.SECOND;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.Memory;
+import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.run.Exec;
+import io.github.indexercoordinator.run.LockTarget;
+import io.github.indexercoordinator.run.Revoker;
+import io.github.indexercoordinator.run.WorkHost;
+import io.github.indexercoordinator.simulation.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs the command line: {@code pause}, {@code resume}, {@code exec}, {@code release --force} and {@code cancel}. */
+final class Operator {
+    private static final Duration DEPLOYMENT_WAIT = Duration.ofMinutes(20);
+
+    private final History history;
+    private final World world;
+    private final Host shell;
+    private final LockOperations locks;
+
+    /** How the command under an {@code exec} ends. */
+    enum Script {
+        SUCCEEDS,
+        FAILS,
+        /** As the documented deployment script does, it pauses all jobs before it exits. */
+        FAILS_AND_PAUSES,
+        /** The {@code exec} process is killed, while it waits or while the command runs. */
+        IS_KILLED,
+        IS_REVOKED,
+        HANGS
+    }
+
+    Operator(History history) {
+        this.history = history;
+        world = history.world;
+        shell = new Host(world, "cli");
+        locks = new LockOperations(new Connection(world, history.store, shell, Connection.Role.POLLS).asStores());
+    }
+
+    void pause(String job, Duration length) {
+        locks.pause(job, new Pause.Order(length, "operator", "")).onSuccess(changed -> {
+            world.tell("PAUSED %s for %s", job, length);
+            history.pauses.paused(job, length);
+        });
+    }
+
+    void resume(String job) {
+        locks.resume(job).onSuccess(changed -> {
+            world.tell("RESUMED %s", job);
+            history.pauses.resumed(job);
+        });
+    }
+
+    /** Takes the job's lock from whoever holds it. */
+    void revoke(String job) {
+        locks.status(job)
+                .onSuccess(status ->
+                        status.holder().filter(holder -> !holder.revoked()).ifPresent(this::revoke));
+    }
+
+    private void revoke(Holder holder) {
+        revoker().revoke(holder, /* now= */ false, "operator").onSuccess(answer -> {
+            if (answer.revocation() instanceof LockOperations.Revocation.Revoked) {
+                world.tell("REVOKED %s of %s", holder.owner(), holder.name());
+                history.facts.count("revocations");
+                history.facts.withToken(holder.owner()).ifPresent(work -> work.stoppedByOperatorAt = world.now());
+            }
+        });
+    }
+
+    private Revoker revoker() {
+        return new Revoker(history.configuration(), locks, new EventJson(shell.name), shell.wallClock());
+    }
+
+    void cancel(String job) {
+        // There is no such command yet.
+    }
+
+    void deploy(Script script) {
+        List<String> jobs = history.jobs();
+        exec(Work.Kind.DEPLOYMENT, jobs, deploymentOrder(jobs), script);
+    }
+
+    private Exec.Order deploymentOrder(List<String> jobs) {
+        return order(jobs, DEPLOYMENT_WAIT);
+    }
+
+    void exec(List<String> jobs, Script script) {
+        Work.Kind kind = jobs.size() == 1 ? Work.Kind.EXEC_OF_ONE_JOB : Work.Kind.EXEC_OF_SEVERAL;
+        exec(kind, jobs, order(jobs, Duration.ofMinutes(world.random.nextInt(3))), script);
+    }
+
+    /** Locks the first group of this job, if it has one. */
+    void execGroupOf(String job, Script script) {
+        history.settings(job).groups().stream().findFirst().ifPresent(group -> {
+            List<String> members = history.jobs().stream()
+                    .filter(member -> history.settings(member).groups().contains(group))
+                    .toList();
+            Exec.Order order = order(List.of(IndexerSettings.lockName(group)), Duration.ofMinutes(1));
+            exec(Work.Kind.EXEC_OF_SEVERAL, members, order, script);
+        });
+    }
+
+    private Exec.Order order(List<String> names, Duration wait) {
+        LockTarget target = LockTarget.of(history.configuration(), names);
+        return new Exec.Order(target, wait, wait, RunInfo.exec(shell.name), /* resumes= */ false);
+    }
+
+    private void exec(Work.Kind kind, List<String> jobs, Exec.Order order, Script script) {
+        world.tell("EXEC %s %s %s", kind, jobs, script);
+        Host host = new Host(world, shell.name);
+        LockStores stores = new Connection(world, history.store, host, Connection.Role.LOCKS).asStores();
+        WorkHost workHost = new WorkHost(stores, Optional.empty(), host, host.clock(), world.random, host.context());
+        Exec.Workload workload = (run, first) -> {
+            Work work = new Work(world, kind, jobs, host, run.token(), first);
+            history.started(work);
+            play(script, work);
+            return work;
+        };
+        new Exec(order, workHost, new Memory(), host.wallClock(), host::newToken, workload)
+                .run()
+                .onComplete(result -> {
+                    world.tell("EXEC of %s ended: %s", jobs, result);
+                    host.exit();
+                });
+        if (script == Script.IS_KILLED) {
+            host.after(world.upTo(MINUTE), () -> history.kill(host));
+        }
+    }
+
+    private void play(Script script, Work work) {
+        long length = SECOND + world.upTo(history.isHealthy() || world.chance(0.7) ? 80 * SECOND : 5 * MINUTE);
+        switch (script) {
+            case SUCCEEDS, IS_KILLED -> work.endAfter(length, Work.Outcome.SUCCEEDED);
+            case FAILS -> work.endAfter(length, Work.Outcome.FAILED);
+            case FAILS_AND_PAUSES ->
+                world.after(length, () -> {
+                    if (work.isRunning()) {
+                        history.jobs().forEach(job -> pause(job, Duration.ofMinutes(1 + world.random.nextInt(4))));
+                        work.endAfter(0, Work.Outcome.FAILED);
+                    }
+                });
+            case IS_REVOKED -> {
+                String job = work.jobs.get(world.random.nextInt(work.jobs.size()));
+                world.after(length, () -> revoke(job));
+                work.endAfter(length + MINUTE, Work.Outcome.SUCCEEDED);
+            }
+            case HANGS -> {}
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MS;
+
+import io.github.indexercoordinator.simulation.World;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The newest acknowledged {@code pause} or {@code resume} of a job decides whether it runs. */
+final class PauseCheck {
+    /** A decision that was under way may still follow the previous order. */
+    private static final long IN_FLIGHT = 20 * MS;
+
+    private final World world;
+    private final Facts facts;
+    private final Map<String, Order> newest = new HashMap<>();
+
+    /** @param until the end of the pause; for a resume, the same as {@code at} */
+    private record Order(long at, long until) {}
+
+    PauseCheck(World world, Facts facts) {
+        this.world = world;
+        this.facts = facts;
+    }
+
+    void paused(String job, Duration length) {
+        newest.put(job, new Order(world.now(), world.now() + length.toMillis() * MS));
+    }
+
+    void resumed(String job) {
+        paused(job, Duration.ZERO);
+    }
+
+    boolean isPaused(String job) {
+        Order order = newest.get(job);
+        return order != null && world.now() < order.until();
+    }
+
+    void started(String job, Host node) {
+        Order order = newest.get(job);
+        if (order != null && world.now() > order.at() + IN_FLIGHT && world.now() < order.until() - IN_FLIGHT) {
+            violated("run started although the newest order is a pause", job, order, node);
+        }
+    }
+
+    void skippedAsPaused(String job, Host node) {
+        Order order = newest.getOrDefault(job, new Order(0, 0));
+        if (world.now() > order.until() + IN_FLIGHT) {
+            violated("trigger skipped as paused after the pause had ended", job, order, node);
+        }
+    }
+
+    private void violated(String what, String job, Order order, Host node) {
+        boolean unknown = facts.lossOf(order.at())
+                .filter(loss -> !node.readBetween(job, order.at(), loss.at()))
+                .isPresent();
+        if (unknown) {
+            facts.exception("pause or resume lost by the store before the deciding node had read it", job);
+        } else {
+            facts.fault(what, job + " on " + node.name);
+        }
+    }
+}

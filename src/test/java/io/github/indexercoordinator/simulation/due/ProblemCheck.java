@@ -1,0 +1,164 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.SECOND;
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.notify.RecordingNotifier;
+import io.github.indexercoordinator.simulation.World;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Problems and messages need a real cause, and they end only on evidence. */
+final class ProblemCheck {
+    /** A report may rest on a cached reading of about this age. */
+    private static final long STALENESS = 30 * SECOND;
+    /** After this many interruptions in a row, a run is given up and counts as a failure. */
+    private static final int MOST_INTERRUPTIONS = 3;
+
+    private final World world;
+    private final Facts facts;
+    private final boolean healthy;
+    /** By node process, the problems that it has shown and not resolved, with the time of their first appearance. */
+    private final Map<Host, Map<Problem.Key, Long>> shown = new HashMap<>();
+    /** The problems that the notification target believes to be open, with the time of their first appearance. */
+    private final Map<Problem.Key, Long> notified = new HashMap<>();
+
+    private final Map<Problem.Key, Long> firstShown = new HashMap<>();
+    private final Map<String, Long> lastHeartbeat = new HashMap<>();
+    private final Map<String, Long> lastCancel = new HashMap<>();
+    /** Work that must cause a message, and has not yet. */
+    private final List<Work> unannounced = new ArrayList<>();
+
+    ProblemCheck(World world, Facts facts, boolean healthy) {
+        this.world = world;
+        this.facts = facts;
+        this.healthy = healthy;
+    }
+
+    void cancelled(String job) {
+        lastCancel.put(job, world.now());
+    }
+
+    /** Takes an abandoned at-most-once run, or a deployment that did not succeed. */
+    void expectMessage(Work work) {
+        facts.count(work.kind == Work.Kind.RUN ? "abandoned runs" : "failed deployments");
+        unannounced.add(work);
+    }
+
+    List<Work> unannounced() {
+        unannounced.removeIf(Work::stoppedByOperator);
+        return unannounced;
+    }
+
+    boolean isNotified(String job) {
+        return notified.keySet().stream().anyMatch(key -> key.subject().equals(job));
+    }
+
+    void reported(Host node, HealthReport report) {
+        lastHeartbeat.put(node.name, world.now());
+        Map<Problem.Key, Long> before = shown.computeIfAbsent(node, first -> new LinkedHashMap<>());
+        for (Problem problem : report.problems()) {
+            if (before.putIfAbsent(problem.key(), world.now()) == null) {
+                world.tell("PROBLEM on %s: %s: %s", node.name, problem.kind(), problem.summary());
+                firstShown.putIfAbsent(problem.key(), world.now());
+                checkCause(problem);
+            }
+        }
+        for (Problem.Key key : List.copyOf(before.keySet())) {
+            if (report.isResolved(key)) {
+                world.tell("VANISHED on %s: %s", node.name, key);
+                long since = requireNonNull(before.remove(key));
+                if (!isReplaced(key, report)) {
+                    checkRecovery(key, since, "vanished");
+                }
+                if (!notified.containsKey(key)) {
+                    firstShown.remove(key);
+                }
+            }
+        }
+    }
+
+    /** A missed run is not listed separately while the job is overdue. */
+    private static boolean isReplaced(Problem.Key key, HealthReport report) {
+        return key.kind().equals("missed-run") && !report.isResolved(new Problem.Key("overdue", key.subject()));
+    }
+
+    void sent(RecordingNotifier.Message message) {
+        Problem problem = message.problem();
+        Problem.Key key = problem.key();
+        world.tell("MESSAGE %s: %s", message.resolved() ? "resolved" : "opened", key);
+        facts.count("messages");
+        if (healthy) {
+            facts.fault("healthy fleet sent a message", key);
+        }
+        if (!message.resolved()) {
+            notified.putIfAbsent(key, firstShown.getOrDefault(key, world.now()));
+            unannounced.removeIf(work -> announces(problem, work));
+        } else if (notified.containsKey(key)) {
+            firstShown.remove(key);
+            checkRecovery(key, requireNonNull(notified.remove(key)), "was sent as resolved");
+        }
+    }
+
+    private static boolean announces(Problem problem, Work work) {
+        return work.kind == Work.Kind.RUN
+                ? problem.kind().equals("interrupted") && work.isRunOf(problem.subject())
+                : problem.kind().equals("exec-failed");
+    }
+
+    private void checkCause(Problem problem) {
+        // During a rolling reload the configurations do differ. That is displayed, and not notified.
+        boolean rollout = problem.kind().equals("config-mismatch") && problem.quiet();
+        if (healthy && !rollout) {
+            facts.fault("healthy fleet raised " + problem.kind(), problem.summary());
+        }
+        if (problem.kind().equals("failing") && !hasFailed(problem.subject())) {
+            facts.fault("job reported as failing although none of its runs failed", problem.summary());
+        }
+    }
+
+    private boolean hasFailed(String job) {
+        return facts.any(work -> work.countsFor(job) && work.outcome == Work.Outcome.FAILED)
+                || facts.works.stream()
+                                .filter(work -> work.isRunOf(job) && work.releasedAt == Work.NEVER)
+                                .count()
+                        >= MOST_INTERRUPTIONS;
+    }
+
+    private void checkRecovery(Problem.Key key, long shownSince, String how) {
+        if (!hasEvidence(key, shownSince - STALENESS)) {
+            facts.fault(key.kind() + " " + how + " without evidence", key.subject());
+        }
+    }
+
+    private boolean hasEvidence(Problem.Key key, long since) {
+        String subject = key.subject();
+        Predicate<Work> recent = work -> work.countsFor(subject) && work.endedAt >= since;
+        return switch (key.kind()) {
+            case "failing" -> succeeded(work -> work.countsFor(subject), since);
+            case "interrupted" -> facts.any(recent.and(Work::completed));
+            case "overdue" -> facts.any(recent);
+            case "missed-run" -> facts.any(recent) || lastCancel.getOrDefault(subject, Long.MIN_VALUE) >= since;
+            case "exec-failed" -> succeeded(work -> work.kind == Work.Kind.DEPLOYMENT, since);
+            case "node-gone" -> lastHeartbeat.getOrDefault(subject, Long.MIN_VALUE) >= since;
+            default -> true;
+        };
+    }
+
+    /** Whether such work has succeeded since this time, or its newest result is a success. */
+    private boolean succeeded(Predicate<Work> relevant, long since) {
+        return facts.any(relevant.and(work -> work.outcome == Work.Outcome.SUCCEEDED && work.endedAt >= since))
+                || facts.works.stream()
+                        .filter(relevant.and(Work::completed))
+                        .max(Comparator.comparingLong(work -> work.endedAt))
+                        .filter(work -> work.outcome == Work.Outcome.SUCCEEDED)
+                        .isPresent();
+    }
+}

@@ -1,0 +1,286 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MINUTE;
+import static io.github.indexercoordinator.simulation.World.MS;
+import static io.github.indexercoordinator.simulation.World.SECOND;
+
+import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.trigger.Trigger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Chooses what happens in the eventful part of a history. */
+final class Scenario {
+    /** Everything starts within this time. */
+    static final long LENGTH = 7 * MINUTE;
+
+    private final History history;
+    private final World world;
+    private final Store store;
+    private final Operator operator;
+    private int triggers;
+    private boolean restarting;
+
+    Scenario(History history) {
+        this.history = history;
+        world = history.world;
+        store = history.store;
+        operator = new Operator(history);
+    }
+
+    void plan() {
+        history.jobs().forEach(this::planCrontab);
+        sometimes(4, () -> trigger(anyJob()));
+        if (world.chance(0.3)) {
+            world.at(anyTime(), history::addJob);
+        }
+        if (history.isHealthy()) {
+            world.at(anyTime(), () -> operator.deploy(Operator.Script.SUCCEEDS));
+            sometimes(1, this::rollingRestart);
+            sometimes(2, this::harmlessPause);
+            return;
+        }
+        sometimes(2, this::exec);
+        sometimes(2, this::pause);
+        sometimes(1, this::intervene);
+        sometimes(2, this::disruptNode);
+        sometimes(2, this::disruptStore);
+        world.at(world.upTo(LENGTH / 2), store::saveSnapshot);
+        if (world.chance(0.15)) {
+            world.at(anyTime(), this::abortedDeployment);
+        }
+        if (store.redis && world.chance(0.1)) {
+            world.at(world.upTo(LENGTH / 2), this::ordersAroundDataLoss);
+        }
+    }
+
+    private void sometimes(int most, Runnable action) {
+        for (int i = world.random.nextInt(most + 1); i > 0; i--) {
+            world.at(anyTime(), action);
+        }
+    }
+
+    private long anyTime() {
+        return 5 * SECOND + world.upTo(LENGTH - 5 * SECOND);
+    }
+
+    private <T> T anyOf(List<T> choices) {
+        return choices.get(world.random.nextInt(choices.size()));
+    }
+
+    private String anyJob() {
+        return anyOf(history.jobs());
+    }
+
+    // Triggers
+
+    private void planCrontab(String job) {
+        history.settings(job).policy().expectEvery().ifPresent(every -> {
+            long diesAt = !history.isHealthy() && world.chance(0.3) ? world.upTo(LENGTH) : Work.NEVER;
+            long interval = every.toMillis() * MS;
+            world.at(world.upTo(interval), () -> runCrontab(job, interval, diesAt));
+        });
+    }
+
+    private void runCrontab(String job, long interval, long diesAt) {
+        if (world.now() >= diesAt) {
+            history.dueRuns.add(job, DueRunCheck.Cause.EXPECTED, world.now(), "");
+        } else {
+            trigger(job);
+            world.after(interval, () -> runCrontab(job, interval, diesAt));
+        }
+    }
+
+    private void trigger(String job) {
+        if (history.isHealthy() && history.pauses.isPaused(job)) {
+            return;
+        }
+        Optional<String> id = Optional.of("t" + triggers++).filter(any -> history.isHealthy() || world.chance(0.7));
+        boolean broadcast = store.redis && world.chance(0.6);
+        Trigger trigger = new Trigger(job, id, "test", broadcast);
+        world.tell("TRIGGER %s", trigger);
+        List<Node> nodes = history.liveNodes();
+        if (broadcast && store.state() != Store.State.DOWN) {
+            nodes.forEach(node -> node.host.after(world.upTo(2 * MS), () -> node.trigger(trigger)));
+        } else if (!broadcast && !nodes.isEmpty()) {
+            anyOf(nodes).trigger(trigger);
+        }
+    }
+
+    // Operators
+
+    private void exec() {
+        Operator.Script script = anyScript();
+        switch (world.random.nextInt(6)) {
+            case 0 -> operator.exec(List.of(anyJob()), script);
+            case 1 -> operator.exec(Stream.of(anyJob(), anyJob()).distinct().toList(), script);
+            case 2 -> operator.execGroupOf(anyJob(), script);
+            default -> {
+                operator.deploy(script);
+                if (world.chance(0.2)) {
+                    world.after(world.upTo(MINUTE), history::addJob);
+                }
+            }
+        }
+    }
+
+    private Operator.Script anyScript() {
+        if (history.isLong() && world.chance(0.3)) {
+            return Operator.Script.HANGS;
+        }
+        return world.chance(0.4)
+                ? Operator.Script.SUCCEEDS
+                : anyOf(List.of(
+                        Operator.Script.FAILS,
+                        Operator.Script.FAILS_AND_PAUSES,
+                        Operator.Script.IS_KILLED,
+                        Operator.Script.IS_REVOKED));
+    }
+
+    private void pause() {
+        List<String> jobs = world.chance(0.3) ? history.jobs() : List.of(anyJob());
+        long length = SECOND + world.upTo(3 * MINUTE);
+        if (world.chance(0.3)) {
+            jobs.forEach(job -> operator.pause(job, Duration.ofMillis(length / MS)));
+        } else {
+            jobs.forEach(job -> operator.pause(job, Duration.ofMinutes(10)));
+            world.after(length, () -> jobs.forEach(operator::resume));
+        }
+    }
+
+    /** Lies between two full minutes, so that it contains no slot. */
+    private void harmlessPause() {
+        String job = anyJob();
+        if (history.settings(job).policy().expectEvery().isEmpty()) {
+            long start = History.nextMinute(world.now()) + 5 * SECOND;
+            world.at(start, () -> operator.pause(job, Pause.USUAL));
+            world.at(start + world.upTo(50 * SECOND), () -> operator.resume(job));
+        }
+    }
+
+    /** Mostly hits a job that is running, or that has a trigger queued. */
+    private void intervene() {
+        String job = anyJob();
+        trigger(job);
+        world.after(world.upTo(10 * SECOND), () -> trigger(job));
+        Runnable intervention = world.chance(0.5) ? () -> operator.revoke(job) : () -> operator.cancel(job);
+        world.after(world.upTo(20 * SECOND), intervention);
+    }
+
+    /** A job has a trigger or a retry pending when a deployment starts, which is then revoked. */
+    private void abortedDeployment() {
+        String job = anyJob();
+        trigger(job);
+        world.after(SECOND, () -> trigger(job));
+        world.after(2 * SECOND, () -> operator.pause(job, Duration.ofMinutes(2)));
+        world.after(3 * SECOND, () -> operator.deploy(Operator.Script.IS_REVOKED));
+    }
+
+    /** Nodes remember an order that the store has lost, and a newer order must still win. */
+    private void ordersAroundDataLoss() {
+        String job = anyJob();
+        boolean endsPaused = world.chance(0.5);
+        operator.pause(job, Duration.ofMinutes(10));
+        if (endsPaused) {
+            world.after(SECOND, () -> operator.resume(job));
+        }
+        world.after(2 * SECOND, () -> trigger(job));
+        world.after(40 * SECOND, this::loseData);
+        world.after(
+                2 * MINUTE,
+                endsPaused ? () -> operator.pause(job, Duration.ofMinutes(2)) : () -> operator.resume(job));
+        world.after(2 * MINUTE + world.upTo(MINUTE), () -> trigger(job));
+    }
+
+    // Nodes
+
+    private void rollingRestart() {
+        if (!restarting) {
+            restarting = true;
+            restartFrom(0);
+        }
+    }
+
+    private void restartFrom(int index) {
+        if (index < history.setup.nodes) {
+            history.stopNode(index, 10 * MINUTE)
+                    .onSuccess(stopped -> world.after(SECOND + world.upTo(5 * SECOND), () -> {
+                        history.startNode(index);
+                        world.after(10 * SECOND, () -> restartFrom(index + 1));
+                    }));
+        }
+    }
+
+    private void disruptNode() {
+        int index = world.random.nextInt(history.setup.nodes);
+        long downtime = SECOND + world.upTo(world.chance(0.5) ? 10 * SECOND : 3 * MINUTE);
+        if (world.chance(0.6)) {
+            // Random times rarely hit a run, or one with another trigger queued behind it.
+            String job = history.jobs().stream().filter(history::isAtMostOnce).findFirst().orElseGet(this::anyJob);
+            trigger(job);
+            if (world.chance(0.5)) {
+                world.after(100 * MS, () -> trigger(job));
+            }
+        }
+        world.after(world.upTo(5 * SECOND), () -> {
+            if (world.chance(0.5)) {
+                history.stopNode(index, 0).onSuccess(stopped -> world.after(downtime, () -> history.startNode(index)));
+            } else {
+                history.crashNode(index);
+                world.after(downtime, () -> history.startNode(index));
+            }
+        });
+    }
+
+    // The store
+
+    private void disruptStore() {
+        if (store.redis && world.chance(0.5)) {
+            loseData();
+        } else {
+            Store.State state = world.chance(0.7) ? Store.State.REFUSING_WRITES : Store.State.DOWN;
+            outage(state, world.upTo(world.chance(0.6) ? 20 * SECOND : 2 * MINUTE), () -> {});
+        }
+    }
+
+    private void loseData() {
+        boolean empty = world.chance(0.5);
+        Runnable loss = () -> {
+            world.tell("STORE %s", empty ? "is empty" : "is back at its snapshot");
+            history.facts.count("data losses");
+            if (empty) {
+                store.erase();
+            } else {
+                store.loadSnapshot();
+            }
+        };
+        if (empty && world.chance(0.5)) {
+            loss.run();
+            return;
+        }
+        List<Node> connected = history.liveNodes();
+        outage(Store.State.DOWN, SECOND + world.upTo(10 * SECOND), () -> {
+            loss.run();
+            connected.forEach(Node::serverRestarted);
+        });
+    }
+
+    private void outage(Store.State state, long length, Runnable beforeRecovery) {
+        if (store.state() == Store.State.UP) {
+            setStoreState(state);
+            world.after(length, () -> {
+                beforeRecovery.run();
+                setStoreState(Store.State.UP);
+            });
+        }
+    }
+
+    private void setStoreState(Store.State state) {
+        world.tell("STORE %s", state);
+        store.setState(state);
+        history.liveNodes().forEach(node -> node.host.after(world.upTo(500 * MS), node::storeChanged));
+    }
+}

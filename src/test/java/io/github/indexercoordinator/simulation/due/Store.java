@@ -1,0 +1,180 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MS;
+
+import io.github.indexercoordinator.lock.LockStore;
+import io.github.indexercoordinator.lock.memory.MemoryLockStore;
+import io.github.indexercoordinator.records.MemoryRecordStore;
+import io.github.indexercoordinator.records.RecordStore;
+import io.github.indexercoordinator.simulation.World;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** The server that keeps locks, ledgers and shared records. It can be down, refuse writes, and lose data. */
+final class Store implements RecordStore {
+    private static final long CLOCK_AT_START = Host.START.toEpochMilli() * MS;
+
+    final boolean redis;
+
+    private final World world;
+    private final Consumer<JsonObject> subscribers;
+    private final Set<String> announced = new HashSet<>();
+    private final List<DataLoss> losses = new ArrayList<>();
+    private State state = State.UP;
+    private Contents contents;
+    private Contents snapshot;
+    private long snapshotAt = -1;
+
+    enum State {
+        UP,
+        REFUSING_WRITES,
+        DOWN
+    }
+
+    /** At {@code at}, the server lost everything that was written after {@code keptUntil}. */
+    record DataLoss(long at, long keptUntil) {}
+
+    private record StoredRecord(String kind, Entry entry, long writtenAt) {}
+
+    /** The in-memory stores, and an index of what they hold, because they cannot be listed. */
+    private final class Contents {
+        final MemoryLockStore locks = new MemoryLockStore(Store.this::clock);
+        final MemoryRecordStore records = new MemoryRecordStore(Store.this::clock);
+        final Set<String> ledgerNames = new TreeSet<>();
+        final Map<String, StoredRecord> newestRecords = new HashMap<>();
+
+        /** Locks are left out: a snapshot is usually older than their TTL. */
+        Contents copy() {
+            Contents copy = new Contents();
+            for (String name : ledgerNames) {
+                String ledger = locks.look(List.of(name)).result().ledger();
+                var unused = copy.write(
+                        new LockStore.Write(List.of(name), "", ledger, "-", "", Duration.ZERO, Optional.empty()));
+            }
+            for (StoredRecord stored : newestRecords.values()) {
+                Entry entry = stored.entry();
+                Duration left = entry.timeLeft().minusMillis((world.now() - stored.writtenAt()) / MS);
+                var unused = copy.write(stored.kind(), new Entry(entry.name(), entry.version(), entry.text(), left), 0);
+            }
+            return copy;
+        }
+
+        LockStore.View write(LockStore.Write write) {
+            ledgerNames.add(write.names().get(0));
+            return locks.write(write).result();
+        }
+
+        boolean write(String kind, Entry entry, long seenVersion) {
+            boolean applied = records.write(kind, entry, seenVersion).result();
+            if (applied) {
+                newestRecords.put(kind + " " + entry.name(), new StoredRecord(kind, entry, world.now()));
+            }
+            return applied;
+        }
+    }
+
+    /** @param subscribers receives the published events */
+    Store(World world, boolean redis, Consumer<JsonObject> subscribers) {
+        this.world = world;
+        this.redis = redis;
+        this.subscribers = subscribers;
+        contents = new Contents();
+        snapshot = new Contents();
+    }
+
+    private long clock() {
+        return CLOCK_AT_START + world.now();
+    }
+
+    State state() {
+        return state;
+    }
+
+    void setState(State next) {
+        state = next;
+    }
+
+    void saveSnapshot() {
+        snapshot = contents.copy();
+        snapshotAt = world.now();
+    }
+
+    void loadSnapshot() {
+        contents = snapshot.copy();
+        losses.add(new DataLoss(world.now(), snapshotAt));
+    }
+
+    void erase() {
+        contents = new Contents();
+        losses.add(new DataLoss(world.now(), -1));
+    }
+
+    List<DataLoss> losses() {
+        return losses;
+    }
+
+    Future<LockStore.View> look(List<String> names) {
+        return state == State.DOWN ? unavailable() : contents.locks.look(names);
+    }
+
+    /** A reply that needs no connection. */
+    LockStore.View clockOnly() {
+        return new LockStore.View(false, clock(), "", List.of(LockStore.Lock.FREE));
+    }
+
+    Future<LockStore.View> write(LockStore.Write write) {
+        if (state != State.UP) {
+            return unavailable();
+        }
+        LockStore.View view = contents.write(write);
+        if (view.applied()) {
+            if (!write.next().equals(write.seen())) {
+                world.tell("      ledger of %s: %s", write.names().get(0), write.next());
+            }
+            write.event().ifPresent(this::announce);
+        }
+        return Future.succeededFuture(view);
+    }
+
+    private void announce(LockStore.Announcement event) {
+        boolean hasStart = !event.mends() || announced.contains("lock-won" + event.token());
+        if (hasStart && announced.add(event.name() + event.token())) {
+            publish(new JsonObject(event.json()));
+        }
+    }
+
+    void publish(JsonObject event) {
+        if (redis && state != State.DOWN) {
+            subscribers.accept(event);
+        }
+    }
+
+    @Override
+    public String locate(String kind, String name) {
+        return kind + " " + name;
+    }
+
+    @Override
+    public Future<Listing> read(String kind, Optional<String> name) {
+        return state == State.DOWN ? unavailable() : contents.records.read(kind, name);
+    }
+
+    @Override
+    public Future<Boolean> write(String kind, Entry entry, long seenVersion) {
+        return state == State.UP ? Future.succeededFuture(contents.write(kind, entry, seenVersion)) : unavailable();
+    }
+
+    <T> Future<T> unavailable() {
+        return Future.failedFuture(state == State.DOWN ? "connection refused" : "writes are refused");
+    }
+}
