@@ -33,7 +33,7 @@ import java.util.TreeMap;
  */
 public final class History {
     /** Lets the last disruption end, and false recoveries show. */
-    private static final long SHORTEST = Scenario.LENGTH + 3 * MINUTE;
+    private static final long SHORTEST = Scenario.LENGTH + 2 * MINUTE;
     /** A job that waits is reported after an hour. */
     private static final long LONGEST = SHORTEST + 75 * MINUTE;
 
@@ -272,7 +272,8 @@ public final class History {
         if (work.outcome == Work.Outcome.FAILED && work.countsFor(job)) {
             dueRuns.add(job, DueRunCheck.Cause.FAILURE, world.now(), "");
         }
-        if (work.isRunOf(job) && isAtMostOnce(job) && work.outcome == Work.Outcome.KILLED) {
+        boolean abandoned = work.isRunOf(job) && isAtMostOnce(job) && work.outcome == Work.Outcome.KILLED;
+        if (abandoned || (work.kind == Work.Kind.DEPLOYMENT && work.outcome != Work.Outcome.SUCCEEDED)) {
             problems.expectMessage(work);
         }
     }

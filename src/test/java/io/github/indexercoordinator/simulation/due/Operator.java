@@ -3,6 +3,9 @@ package io.github.indexercoordinator.simulation.due;
 import static io.github.indexercoordinator.simulation.World.MINUTE;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 
+import io.github.indexercoordinator.run.Canceller;
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.lock.Holder;
@@ -23,6 +26,8 @@ import java.util.Optional;
 /** Runs the command line: {@code pause}, {@code resume}, {@code exec}, {@code release --force} and {@code cancel}. */
 final class Operator {
     private static final Duration DEPLOYMENT_WAIT = Duration.ofMinutes(20);
+    /** Often ends while a job is still running. */
+    private static final Duration IMPATIENT_WAIT = Duration.ofSeconds(3);
 
     private final History history;
     private final World world;
@@ -74,9 +79,13 @@ final class Operator {
             if (answer.revocation() instanceof LockOperations.Revocation.Revoked) {
                 world.tell("REVOKED %s of %s", holder.owner(), holder.name());
                 history.facts.count("revocations");
-                history.facts.withToken(holder.owner()).ifPresent(work -> work.stoppedByOperatorAt = world.now());
+                stopped(holder.owner());
             }
         });
+    }
+
+    private void stopped(String token) {
+        history.facts.withToken(token).ifPresent(work -> work.stoppedByOperatorAt = world.now());
     }
 
     private Revoker revoker() {
@@ -84,16 +93,19 @@ final class Operator {
     }
 
     void cancel(String job) {
-        // There is no such command yet.
+        new Canceller(locks, revoker()).cancel(job, "operator").onSuccess(result -> {
+            world.tell("CANCELLED %s", job);
+            history.facts.count("cancellations");
+            result.stopped().ifPresent(answer -> stopped(answer.event().holderOwner()));
+            history.dueRuns.cancelled(job);
+            history.problems.cancelled(job);
+        });
     }
 
     void deploy(Script script) {
-        List<String> jobs = history.jobs();
-        exec(Work.Kind.DEPLOYMENT, jobs, deploymentOrder(jobs), script);
-    }
-
-    private Exec.Order deploymentOrder(List<String> jobs) {
-        return order(jobs, DEPLOYMENT_WAIT);
+        Duration wait = history.isHealthy() || world.chance(0.8) ? DEPLOYMENT_WAIT : IMPATIENT_WAIT;
+        Exec.Order order = order(LockTarget.ofAll(history.configuration()), RunKind.DEPLOYMENT, wait);
+        exec(Work.Kind.DEPLOYMENT, history.jobs(), order, script);
     }
 
     void exec(List<String> jobs, Script script) {
@@ -113,8 +125,12 @@ final class Operator {
     }
 
     private Exec.Order order(List<String> names, Duration wait) {
-        LockTarget target = LockTarget.of(history.configuration(), names);
-        return new Exec.Order(target, wait, wait, RunInfo.exec(shell.name), /* resumes= */ false);
+        Configuration configuration = history.configuration();
+        return order(LockTarget.of(configuration, names), LockTarget.execKind(configuration, names), wait);
+    }
+
+    private Exec.Order order(LockTarget target, RunKind kind, Duration wait) {
+        return new Exec.Order(target, wait, wait, RunInfo.exec(shell.name, kind), /* resumes= */ false);
     }
 
     private void exec(Work.Kind kind, List<String> jobs, Exec.Order order, Script script) {
@@ -132,6 +148,9 @@ final class Operator {
                 .run()
                 .onComplete(result -> {
                     world.tell("EXEC of %s ended: %s", jobs, result);
+                    if (result.result() instanceof Exec.Result.Held) {
+                        history.facts.count("execs that timed out while waiting");
+                    }
                     host.exit();
                 });
         if (script == Script.IS_KILLED) {

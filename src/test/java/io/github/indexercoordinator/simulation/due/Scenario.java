@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Chooses what happens in the eventful part of a history. */
 final class Scenario {
     /** Everything starts within this time. */
-    static final long LENGTH = 7 * MINUTE;
+    static final long LENGTH = 4 * MINUTE;
 
     private final History history;
     private final World world;
