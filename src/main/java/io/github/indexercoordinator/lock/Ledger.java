@@ -120,7 +120,10 @@ public record Ledger(
 
     /** Whether this stored copy has lost a run, a result, a pause or a field that the other ledger knows. */
     public boolean isBehind(Ledger known) {
-        if (known.fence() == 0 && known.wanted == 0 && known.pause.number() == 0) {
+        if (known.fence() == 0
+                && known.wanted == 0
+                && known.pause.number() == 0
+                && DroppedTrigger.outstanding(known).isEmpty()) {
             return false; // Without a run or a pause, an operator may have deleted the ledger on purpose.
         }
         return fence() < known.fence()
