@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.LedgerField.Stored;
 import io.github.indexercoordinator.lock.LedgerField.Tagged;
@@ -135,6 +136,38 @@ public record Ledger(
                 || pause.number() < known.pause.number()
                 || known.fields.entrySet().stream()
                         .anyMatch(field -> field.getValue().supersedes(fields.get(field.getKey())));
+    }
+
+    /**
+     * This stored copy together with what a reader has seen earlier. A run or {@code exec} that started after a data
+     * loss does not know the results before it, so an earlier failure counts until a newer result replaces it.
+     */
+    public Ledger completedBy(Ledger known) {
+        boolean lostFailures = hasLostFailuresOf(known);
+        if (!lostFailures && !isBehind(known)) {
+            return this;
+        }
+        Ledger both = join(fence() > known.fence() ? RunStats.archiveLastRun(known) : known);
+        if (!lostFailures) {
+            return both;
+        }
+        LastRun run = both.last;
+        LastRun failing = new LastRun(run.fence(), run.token(), run.tries(), run.info().after(known.last.info()));
+        return new Ledger(failing, both.wanted, both.settled, both.next, both.pause, both.ids, both.fields);
+    }
+
+    private boolean hasLostFailuresOf(Ledger known) {
+        RunInfo run = last.info();
+        if (run.failures().times() > 0 || known.last.info().failures().times() == 0) {
+            return false;
+        }
+        long knownEnd = Math.max(RunStats.of(known).endedAt(), known.endOfArchivedRun());
+        boolean succeeded = run.countsAsResult() && run.outcome().equals(RunOutcome.SUCCEEDED.label());
+        return !succeeded && endOfArchivedRun() <= knownEnd;
+    }
+
+    private long endOfArchivedRun() {
+        return RunStats.stored(this).map(RunStats::endedAt).orElse(0L);
     }
 
     Ledger withIds(Map<String, Long> changed) {

@@ -118,13 +118,8 @@ final class JobReader {
      * pause does not, because it is in force only if a node writes it back.
      */
     private LockStatus withRememberedRun(LockStatus lock) {
-        Ledger remembered = lastLedger(lock.name());
         Ledger stored = lock.ledger();
-        if (!stored.isBehind(remembered)) {
-            return lock;
-        }
-        Ledger merged = stored.join(remembered).paused(stored.pause());
-        return lock.withLedger(merged);
+        return lock.withLedger(stored.completedBy(lastLedger(lock.name())).paused(stored.pause()));
     }
 
     private JobStatus status(IndexerSettings job, LockStatus lock) {
