@@ -52,6 +52,16 @@ public record Deployment(LockStatus lock) {
         return end == 0 ? Optional.empty() : Optional.of(Suspensions.Period.ofMillis(run.startedAt(), end));
     }
 
+    /**
+     * This reading together with the previous one. A store that loses the record of a failed deployment is no evidence
+     * of a successful one.
+     */
+    public Deployment after(Deployment previous) {
+        Ledger known = previous.lock.ledger();
+        boolean replaced = lock.ledger().fence() > known.fence() && !previous.isRunning();
+        return new Deployment(lock.withLedger(lock.ledger().join(replaced ? archiveLast(known) : known)));
+    }
+
     private boolean isRunning() {
         return lock.holder().isPresent() && lock.ledger().last().info().endedAt() == 0;
     }

@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.fleet.monitor;
 
+import java.util.Optional;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.lock.Deployment;
-import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.vertx.core.Future;
@@ -18,8 +18,7 @@ import java.util.Set;
 final class SharedLockReader {
     private final LedgerCache ledgers;
 
-    /** A store that loses the record of a failed deployment is no evidence of a successful one. */
-    private Ledger lastDeployment = Ledger.NONE;
+    private Optional<Deployment> lastDeployment = Optional.empty();
 
     SharedLockReader(LedgerCache ledgers) {
         this.ledgers = ledgers;
@@ -59,7 +58,9 @@ final class SharedLockReader {
     }
 
     private LockStatus withLastDeployment(LockStatus lock) {
-        lastDeployment = lock.ledger().join(lastDeployment);
-        return lock.withLedger(lastDeployment);
+        Deployment read = new Deployment(lock);
+        Deployment known = lastDeployment.map(read::after).orElse(read);
+        lastDeployment = Optional.of(known);
+        return known.lock();
     }
 }
