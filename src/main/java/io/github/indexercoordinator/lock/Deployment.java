@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import java.time.Duration;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -54,12 +55,23 @@ public record Deployment(LockStatus lock) {
 
     /**
      * This reading together with the previous one. A store that loses the record of a failed deployment is no evidence
-     * of a successful one.
+     * of a successful one, and a store that loses a running deployment's lock is no evidence of its death.
      */
     public Deployment after(Deployment previous) {
         Ledger known = previous.lock.ledger();
+        if (previous.isRunning() && lock.holder().isEmpty() && lock.clock() < previous.leaseEnd()) {
+            LastRun last = lock.ledger().join(known).last();
+            if (last.fence() == known.fence() && last.info().endedAt() == 0) {
+                return previous; // Its next heartbeat restores the lock.
+            }
+        }
         boolean replaced = lock.ledger().fence() > known.fence() && !previous.isRunning();
         return new Deployment(lock.withLedger(lock.ledger().join(replaced ? archiveLast(known) : known)));
+    }
+
+    /** When the lock expires unless it is renewed, in µs since 1970. */
+    private long leaseEnd() {
+        return lock.clock() + lock.holder().flatMap(Holder::left).orElse(Duration.ZERO).toMillis() * 1000;
     }
 
     private boolean isRunning() {
