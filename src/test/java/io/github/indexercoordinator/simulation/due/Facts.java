@@ -68,6 +68,12 @@ final class Facts {
                 .findFirst();
     }
 
+    /** Whether a node has exited, or the store has lost data, since this time. */
+    boolean heartbeatLostSince(long time) {
+        return nodeHosts.stream().anyMatch(host -> !host.isAlive() && host.exitedAt() >= time)
+                || store.losses().stream().anyMatch(loss -> loss.at() >= time);
+    }
+
     /** Whether the store lost a job's state of this time, and no node that had read it is still running. */
     boolean forgottenByAll(String job, long writtenAt) {
         return store.losses().stream()

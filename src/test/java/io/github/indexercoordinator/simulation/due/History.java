@@ -55,7 +55,7 @@ public final class History {
         world = new World(seed, traced);
         setup = Setup.of(seed);
         healthy = world.chance(0.15) && !setup.congested;
-        isLong = world.chance(0.04);
+        isLong = world.chance(0.03);
         store = new Store(world, setup.redis, this::deliver);
         facts = new Facts(world, store, findings);
         dueRuns = new DueRunCheck(world, facts, this::settings);

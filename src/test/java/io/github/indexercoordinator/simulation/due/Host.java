@@ -28,7 +28,7 @@ final class Host implements Timers {
     /** By job, when this process's worker received replies about it, and so knew the stored state. */
     private final Map<String, NavigableSet<Long>> reads = new HashMap<>();
 
-    private boolean alive = true;
+    private long exitedAt = Work.NEVER;
     private int tokens;
 
     Host(World world, String name) {
@@ -46,17 +46,21 @@ final class Host implements Timers {
     }
 
     boolean isAlive() {
-        return alive;
+        return exitedAt == Work.NEVER;
+    }
+
+    long exitedAt() {
+        return exitedAt;
     }
 
     /** None of its timers fires any more, and it receives no more replies. */
     void exit() {
-        alive = false;
+        exitedAt = Math.min(exitedAt, world.now());
     }
 
     void after(long delay, Runnable action) {
         world.after(delay, () -> {
-            if (alive) {
+            if (isAlive()) {
                 action.run();
             }
         });

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.simulation.due;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 import static java.util.Objects.requireNonNull;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.notify.RecordingNotifier;
@@ -31,6 +33,9 @@ final class ProblemCheck {
     private final Map<Problem.Key, Long> notified = new HashMap<>();
 
     private final Map<Problem.Key, Long> firstShown = new HashMap<>();
+    /** The jobs whose newest {@code missed-run} problem came from a store outage, and not from a pause. */
+    private final Set<String> missedInOutage = new HashSet<>();
+
     private final Map<String, Long> lastHeartbeat = new HashMap<>();
     private final Map<String, Long> lastCancel = new HashMap<>();
     /** Work that must cause a message, and has not yet. */
@@ -65,9 +70,14 @@ final class ProblemCheck {
         lastHeartbeat.put(node.name, world.now());
         Map<Problem.Key, Long> before = shown.computeIfAbsent(node, first -> new LinkedHashMap<>());
         for (Problem problem : report.problems()) {
-            if (before.putIfAbsent(problem.key(), world.now()) == null) {
+            if (problem.kind().equals("missed-run") && problem.summary().contains("stores were down")) {
+                missedInOutage.add(problem.subject());
+            } else if (problem.kind().equals("missed-run")) {
+                missedInOutage.remove(problem.subject());
+            }
+            if (before.putIfAbsent(problem.key(), startOf(problem)) == null) {
                 world.tell("PROBLEM on %s: %s: %s", node.name, problem.kind(), problem.summary());
-                firstShown.putIfAbsent(problem.key(), world.now());
+                firstShown.putIfAbsent(problem.key(), startOf(problem));
                 checkCause(problem);
             }
         }
@@ -85,6 +95,13 @@ final class ProblemCheck {
         }
     }
 
+    /** After an older snapshot was loaded, a node can show a problem whose end it has yet to learn. */
+    private long startOf(Problem problem) {
+        long read = world.now() - STALENESS;
+        boolean mayBeOutdated = !facts.store.losses().isEmpty();
+        return Math.min(read, problem.since().filter(since -> mayBeOutdated).map(Host::time).orElse(read));
+    }
+
     /** A missed run is not listed separately while the job is overdue. */
     private static boolean isReplaced(Problem.Key key, HealthReport report) {
         return key.kind().equals("missed-run") && !report.isResolved(new Problem.Key("overdue", key.subject()));
@@ -99,7 +116,7 @@ final class ProblemCheck {
             facts.fault("healthy fleet sent a message", key);
         }
         if (!message.resolved()) {
-            notified.putIfAbsent(key, firstShown.getOrDefault(key, world.now()));
+            notified.putIfAbsent(key, firstShown.getOrDefault(key, startOf(problem)));
             unannounced.removeIf(work -> announces(problem, work));
         } else if (notified.containsKey(key)) {
             firstShown.remove(key);
@@ -132,8 +149,15 @@ final class ProblemCheck {
                         >= MOST_INTERRUPTIONS;
     }
 
-    private void checkRecovery(Problem.Key key, long shownSince, String how) {
-        if (!hasEvidence(key, shownSince - STALENESS)) {
+    private void checkRecovery(Problem.Key key, long since, String how) {
+        if (hasEvidence(key, since)) {
+            return;
+        }
+        if (key.kind().equals("missed-run")
+                && missedInOutage.contains(key.subject())
+                && facts.heartbeatLostSince(since)) {
+            facts.exception("missed-run of an outage vanished with the heartbeat that reported it", key.subject());
+        } else {
             facts.fault(key.kind() + " " + how + " without evidence", key.subject());
         }
     }

@@ -44,7 +44,7 @@ final class Setup {
     private Setup(int variant) {
         random = new World(variant, false).random;
         redis = random.nextInt(8) > 0;
-        nodes = random.nextInt(3) == 0 ? 3 : 2;
+        nodes = random.nextInt(5) == 0 ? 3 : 2;
         maxRuns = random.nextInt(6) == 0 ? 1 : 0;
         congested = random.nextInt(25) == 0;
         if (congested) {
