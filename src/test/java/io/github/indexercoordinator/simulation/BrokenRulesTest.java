@@ -33,6 +33,7 @@ final class BrokenRulesTest {
     private static final String HOUSE = "io.github.indexercoordinator.";
     private static final int SCHEDULES = 2_000;
     private static final long BATCH = 200;
+    private static final long HISTORY_BATCH = 5;
     private static final Pattern BAD = Pattern.compile("overlap|lost|fence|twice|without|lock for");
     private static final Map<String, Map<String, Long>> USUAL = new ConcurrentHashMap<>();
 
@@ -69,23 +70,49 @@ final class BrokenRulesTest {
         // A broken job policy shows in many schedules, so fewer are enough.
         long schedules = Fleet.of(fleet).atMostOnce() || Fleet.of(fleet).followsUp() ? SCHEDULES / 10 : SCHEDULES;
         compile(type, right, wrong);
-        try (URLClassLoader loader = new Broken(classes)) {
-            Method counts = loader.loadClass(Simulate.class.getName())
-                    .getDeclaredMethod("counts", String.class, long.class, long.class);
-            counts.setAccessible(true);
-            Map<String, Long> broken = new TreeMap<>();
-            for (long first = 1; first <= schedules; first += BATCH) {
-                ((Map<?, ?>) counts.invoke(null, fleet, first, BATCH))
-                        .forEach((what, times) -> broken.merge((String) what, (Long) times, Long::sum));
-                if (broken.keySet().stream().anyMatch(what -> what.startsWith("FAULT"))) {
-                    return; // Detected: further schedules cannot change the verdict.
-                }
-            }
+        Map<String, Long> broken = simulateUntil("FAULT", fleet, schedules, BATCH);
+        if (!has(broken, "FAULT")) {
             Map<String, Long> usual = USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, 1, schedules));
             assertTrue(
                     broken.keySet().stream().anyMatch(what -> isWorse(what, broken, usual)),
                     () -> "nobody notices: " + broken + "\nusually: " + new TreeMap<>(usual));
         }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '~',
+            value = {
+                "the newest pause or resume wins after a data loss ~ lock.Pause ~ Math.max(number + 1, (clock - NUMBER_EPOCH_MICROS) / NUMBER_STEP_MICROS) ~ number + 1 ~ FAULT (run started although|trigger skipped as paused)",
+                "an exec of several jobs is no job's result ~ event.RunKind ~ this == JOB || this == EXEC ~ this == JOB || this == EXEC || this == MULTI_EXEC ~ FAULT (job reported as failing|failing vanished)",
+                "an exec queues the triggers of all its jobs ~ lock.Holder ~ node().isEmpty() && !revoked() ~ run.isEmpty() && !revoked() ~ FAULT (slot|trigger) lost during an exec",
+                "revoking an exec settles nothing ~ lock.Ledger ~ last.info().kind() == RunKind.JOB ? Math.max(settled, gone.fence()) : settled ~ Math.max(settled, gone.fence()) ~ FAULT .* lost after an exec was revoked",
+            })
+    void isNoticedAmongDueRuns(String rule, String type, String right, String wrong, String fault) throws Exception {
+        compile(type, right, wrong);
+        Map<String, Long> broken = simulateUntil(fault, Simulate.DUE_RUNS, SCHEDULES, HISTORY_BATCH);
+        assertTrue(has(broken, fault), () -> "not detected: " + broken);
+    }
+
+    /** Counts the findings of the broken code, and stops after the batch in which one starts with this pattern. */
+    private Map<String, Long> simulateUntil(String finding, String fleet, long schedules, long batch)
+            throws IOException, ReflectiveOperationException {
+        Map<String, Long> found = new TreeMap<>();
+        try (URLClassLoader loader = new Broken(classes)) {
+            Method counts = loader.loadClass(Simulate.class.getName())
+                    .getDeclaredMethod("counts", String.class, long.class, long.class);
+            counts.setAccessible(true);
+            for (long first = 1; first <= schedules && !has(found, finding); first += batch) {
+                ((Map<?, ?>) counts.invoke(null, fleet, first, batch))
+                        .forEach((what, times) -> found.merge((String) what, (Long) times, Long::sum));
+            }
+        }
+        return found;
+    }
+
+    private static boolean has(Map<String, Long> found, String finding) {
+        Pattern start = Pattern.compile(finding);
+        return found.keySet().stream().anyMatch(what -> start.matcher(what).lookingAt());
     }
 
     /** Whether a documented exception occurs far more often than usual. */

@@ -155,7 +155,9 @@ final class DueRunCheck {
 
     /** Classifies a due run that never happened and that no problem names. */
     void lost(Due due) {
-        if (facts.forgottenByAll(due.job, due.at)) {
+        // A run that was never stored is still expected by every node that remembers the job.
+        boolean stored = due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
+        if (stored ? facts.forgottenByAll(due.job, due.at) : facts.noNodeSurvivedDataLoss()) {
             facts.exception("due run forgotten by the store and by every node that knew of it", due);
         } else {
             facts.fault(due.cause.label + " lost" + circumstance(due), due);

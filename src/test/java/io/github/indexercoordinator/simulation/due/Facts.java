@@ -70,8 +70,17 @@ final class Facts {
 
     /** Whether a node has exited, or the store has lost data, since this time. */
     boolean heartbeatLostSince(long time) {
-        return nodeHosts.stream().anyMatch(host -> !host.isAlive() && host.exitedAt() >= time)
-                || store.losses().stream().anyMatch(loss -> loss.at() >= time);
+        return nodeHosts.stream().anyMatch(host -> !host.isAlive() && host.exitedAt() >= time) || lostDataSince(time);
+    }
+
+    boolean lostDataSince(long time) {
+        return store.losses().stream().anyMatch(loss -> loss.at() >= time);
+    }
+
+    /** Whether the store has lost data, and every node that was running then has exited. */
+    boolean noNodeSurvivedDataLoss() {
+        return store.losses().stream()
+                .anyMatch(loss -> nodeHosts.stream().noneMatch(host -> host.isAlive() && host.startedAt < loss.at()));
     }
 
     /** Whether the store lost a job's state of this time, and no node that had read it is still running. */

@@ -33,7 +33,7 @@ import java.util.TreeMap;
  */
 public final class History {
     /** Lets the last disruption end, and false recoveries show. */
-    private static final long SHORTEST = Scenario.LENGTH + 2 * MINUTE;
+    private static final long SHORTEST = Scenario.LENGTH + 90 * SECOND;
     /** A job that waits is reported after an hour. */
     private static final long LONGEST = SHORTEST + 75 * MINUTE;
 
@@ -158,6 +158,7 @@ public final class History {
     void addJob() {
         if (!jobAdded) {
             world.tell("RELOAD with a new job");
+            facts.count("reloads");
             jobAdded = true;
             long delay = 0;
             for (Node node : liveNodes()) {
@@ -195,10 +196,12 @@ public final class History {
             return Future.failedFuture("already stopping or stopped");
         }
         world.tell("NODE %s stops", node.host.name);
+        facts.count("node stops");
         return node.stop(stopWait);
     }
 
     void crashNode(int index) {
+        facts.count("node kills");
         kill(requireNonNull(nodes.get(index)).host);
     }
 
@@ -237,6 +240,8 @@ public final class History {
         world.tell(
                 "  %s answers %s of %s: %s %s",
                 node.name, trigger.id().orElse(trigger.source()), trigger.indexer(), decision.getString("event"), reason);
+        facts.count("reply: " + decision.getString("event") + " " + reason);
+        trigger.followUp().ifPresent(followUp -> facts.count("follow-up: " + followUp.cause()));
         dueRuns.answered(trigger, sentAt, decision);
         if (decision.getString("event").equals("skipped") && reason.equals("paused")) {
             pauses.skippedAsPaused(trigger.indexer(), node);
@@ -259,12 +264,12 @@ public final class History {
     }
 
     void started(Work work) {
-        facts.count(work.kind == Work.Kind.RUN ? "runs" : work.kind == Work.Kind.DEPLOYMENT ? "deployments" : "execs");
         facts.works.add(work);
         work.onExit(() -> exited(work));
     }
 
     private void exited(Work work) {
+        facts.count("ended: " + work.kind + " " + work.outcome);
         String job = work.jobs.get(0);
         if (work.stoppedByOperator()) {
             return;

@@ -22,6 +22,7 @@ final class Host implements Timers {
     static final Instant START = Instant.parse("2026-12-14T01:59:30Z");
 
     final String name;
+    final long startedAt;
 
     private final World world;
     private final int pid;
@@ -34,6 +35,7 @@ final class Host implements Timers {
     Host(World world, String name) {
         this.world = world;
         this.name = name;
+        startedAt = world.now();
         pid = world.random.nextInt(4_000_000);
     }
 

@@ -56,6 +56,7 @@ final class Operator {
     void pause(String job, Duration length) {
         locks.pause(job, new Pause.Order(length, "operator", "")).onSuccess(changed -> {
             world.tell("PAUSED %s for %s", job, length);
+            history.facts.count("pauses");
             history.pauses.paused(job, length);
         });
     }

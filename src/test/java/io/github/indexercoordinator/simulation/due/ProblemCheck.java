@@ -32,6 +32,7 @@ final class ProblemCheck {
     /** The problems that the notification target believes to be open, with the time of their first appearance. */
     private final Map<Problem.Key, Long> notified = new HashMap<>();
 
+    private final Set<Sighting> everShown = new HashSet<>();
     private final Map<Problem.Key, Long> firstShown = new HashMap<>();
     /** The jobs whose newest {@code missed-run} problem came from a store outage, and not from a pause. */
     private final Set<String> missedInOutage = new HashSet<>();
@@ -40,6 +41,8 @@ final class ProblemCheck {
     private final Map<String, Long> lastCancel = new HashMap<>();
     /** Work that must cause a message, and has not yet. */
     private final List<Work> unannounced = new ArrayList<>();
+
+    private record Sighting(Host node, Problem.Key key) {}
 
     ProblemCheck(World world, Facts facts, boolean healthy) {
         this.world = world;
@@ -78,6 +81,8 @@ final class ProblemCheck {
             if (before.putIfAbsent(problem.key(), startOf(problem)) == null) {
                 world.tell("PROBLEM on %s: %s: %s", node.name, problem.kind(), problem.summary());
                 firstShown.putIfAbsent(problem.key(), startOf(problem));
+                everShown.add(new Sighting(node, problem.key()));
+                facts.count("problem: " + problem.kind());
                 checkCause(problem);
             }
         }
@@ -95,11 +100,11 @@ final class ProblemCheck {
         }
     }
 
-    /** After an older snapshot was loaded, a node can show a problem whose end it has yet to learn. */
+    /** The earliest time of evidence. After an outage, a node can show a problem whose end it has yet to learn. */
     private long startOf(Problem problem) {
         long read = world.now() - STALENESS;
-        boolean mayBeOutdated = !facts.store.losses().isEmpty();
-        return Math.min(read, problem.since().filter(since -> mayBeOutdated).map(Host::time).orElse(read));
+        boolean aboutNode = problem.kind().equals("node-gone");
+        return Math.min(read, problem.since().filter(since -> !aboutNode).map(Host::time).orElse(read));
     }
 
     /** A missed run is not listed separately while the job is overdue. */
@@ -107,7 +112,7 @@ final class ProblemCheck {
         return key.kind().equals("missed-run") && !report.isResolved(new Problem.Key("overdue", key.subject()));
     }
 
-    void sent(RecordingNotifier.Message message) {
+    void sent(Host sender, RecordingNotifier.Message message) {
         Problem problem = message.problem();
         Problem.Key key = problem.key();
         world.tell("MESSAGE %s: %s", message.resolved() ? "resolved" : "opened", key);
@@ -120,7 +125,13 @@ final class ProblemCheck {
             unannounced.removeIf(work -> announces(problem, work));
         } else if (notified.containsKey(key)) {
             firstShown.remove(key);
-            checkRecovery(key, requireNonNull(notified.remove(key)), "was sent as resolved");
+            long since = requireNonNull(notified.remove(key));
+            boolean unseen = !everShown.contains(new Sighting(sender, key));
+            if (unseen && facts.lostDataSince(since) && !hasEvidence(key, since)) {
+                facts.exception("resolved by a node that had never seen the problem, after a data loss", key);
+            } else {
+                checkRecovery(key, since, "was sent as resolved");
+            }
         }
     }
 

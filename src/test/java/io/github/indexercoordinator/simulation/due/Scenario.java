@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Chooses what happens in the eventful part of a history. */
 final class Scenario {
     /** Everything starts within this time. */
-    static final long LENGTH = 4 * MINUTE;
+    static final long LENGTH = 3 * MINUTE;
 
     private final History history;
     private final World world;
@@ -50,7 +50,7 @@ final class Scenario {
         sometimes(2, this::disruptStore);
         world.at(world.upTo(LENGTH / 2), store::saveSnapshot);
         if (world.chance(0.15)) {
-            world.at(anyTime(), this::abortedDeployment);
+            world.at(anyTime(), this::abortedExec);
         }
         if (store.redis && world.chance(0.1)) {
             world.at(world.upTo(LENGTH / 2), this::ordersAroundDataLoss);
@@ -170,13 +170,21 @@ final class Scenario {
         world.after(world.upTo(20 * SECOND), intervention);
     }
 
-    /** A job has a trigger or a retry pending when a deployment starts, which is then revoked. */
-    private void abortedDeployment() {
+    /** A pause keeps a trigger or a retry pending until an {@code exec} has started, which is then revoked. */
+    private void abortedExec() {
         String job = anyJob();
-        trigger(job);
+        if (world.chance(0.5)) {
+            trigger(job);
+        } else {
+            operator.exec(List.of(job), Operator.Script.SUCCEEDS);
+        }
         world.after(SECOND, () -> trigger(job));
         world.after(2 * SECOND, () -> operator.pause(job, Duration.ofMinutes(2)));
-        world.after(3 * SECOND, () -> operator.deploy(Operator.Script.IS_REVOKED));
+        world.after(
+                3 * SECOND,
+                world.chance(0.3)
+                        ? () -> operator.deploy(Operator.Script.IS_REVOKED)
+                        : () -> operator.exec(List.of(job), Operator.Script.IS_REVOKED));
     }
 
     /** Nodes remember an order that the store has lost, and a newer order must still win. */
@@ -189,10 +197,11 @@ final class Scenario {
         }
         world.after(2 * SECOND, () -> trigger(job));
         world.after(40 * SECOND, this::loseData);
+        // The store is back by then, and sometimes no node has restored the old order yet.
+        long newOrder = 52 * SECOND + world.upTo(20 * SECOND);
         world.after(
-                2 * MINUTE,
-                endsPaused ? () -> operator.pause(job, Duration.ofMinutes(2)) : () -> operator.resume(job));
-        world.after(2 * MINUTE + world.upTo(MINUTE), () -> trigger(job));
+                newOrder, endsPaused ? () -> operator.pause(job, Duration.ofMinutes(2)) : () -> operator.resume(job));
+        world.after(newOrder + world.upTo(MINUTE), () -> trigger(job));
     }
 
     // Nodes
@@ -250,7 +259,7 @@ final class Scenario {
         boolean empty = world.chance(0.5);
         Runnable loss = () -> {
             world.tell("STORE %s", empty ? "is empty" : "is back at its snapshot");
-            history.facts.count("data losses");
+            history.facts.count(empty ? "stores emptied" : "snapshots loaded");
             if (empty) {
                 store.erase();
             } else {
@@ -270,6 +279,7 @@ final class Scenario {
 
     private void outage(Store.State state, long length, Runnable beforeRecovery) {
         if (store.state() == Store.State.UP) {
+            history.facts.count(state == Store.State.DOWN ? "stores down" : "stores refusing writes");
             setStoreState(state);
             world.after(length, () -> {
                 beforeRecovery.run();

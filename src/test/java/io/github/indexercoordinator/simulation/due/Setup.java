@@ -85,7 +85,7 @@ final class Setup {
 
     /** The slot lies within the eventful part of a history. */
     private String dailySchedule() {
-        return "schedule: '" + random.nextInt(4) + " 2 * * *'";
+        return "schedule: '" + random.nextInt(3) + " 2 * * *'";
     }
 
     /** The longest that a job's command usually takes. */
@@ -98,7 +98,7 @@ final class Setup {
         yaml.append(redis ? "redis: { uris: ['redis://store'] }\n" : "mysql: { uri: 'mysql://user@store/shop' }\n");
         yaml.append("maxRuns: ").append(maxRuns).append("\ndefaults: { command: [work] }\nindexers:\n");
         jobs.forEach((job, keys) -> yaml.append("  %s: { %s }\n".formatted(job, keys)));
-        return withAddedJob ? yaml + "  " + ADDED_JOB + ": { schedule: '3 2 * * *' }\n" : yaml.toString();
+        return withAddedJob ? yaml + "  " + ADDED_JOB + ": { schedule: '2 2 * * *' }\n" : yaml.toString();
     }
 
     Configuration configuration(String node, boolean withAddedJob) {

@@ -1,0 +1,60 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.simulation.Findings;
+import io.github.indexercoordinator.simulation.Simulate;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The first histories. {@code scripts/simulate due} runs many more, and {@code --seed=SEED due} prints one. */
+final class DueRunsTest {
+    private static final int HISTORIES = 100;
+
+    /** Histories in which nothing happens would pass too. */
+    private static final List<String> SITUATIONS = List.of(
+            "healthy histories",
+            "due: slot",
+            "due: trigger",
+            "due: expected run",
+            "due: failure or retry",
+            "due: dependent run",
+            "follow-up: retry",
+            "reply: queued deployment",
+            "reply: queued group",
+            "reply: queued max-runs",
+            "reply: skipped paused",
+            "reply: skipped unavailable",
+            "ended: RUN KILLED",
+            "ended: EXEC_OF_ONE_JOB SUCCEEDED",
+            "ended: EXEC_OF_SEVERAL FAILED",
+            "ended: DEPLOYMENT SUCCEEDED",
+            "ended: DEPLOYMENT FAILED",
+            "ended: DEPLOYMENT KILLED",
+            "execs that timed out while waiting",
+            "revocations",
+            "cancellations",
+            "reloads",
+            "node stops",
+            "node kills",
+            "abandoned runs",
+            "stores refusing writes",
+            "stores emptied",
+            "snapshots loaded",
+            "problem: exec-failed",
+            "problem: failing",
+            "problem: interrupted",
+            "problem: missed-run",
+            "problem: overdue",
+            "messages");
+
+    @Test
+    void everyDueRunHappensOrIsReported() {
+        Findings found = Simulate.found(Simulate.DUE_RUNS, 1, HISTORIES);
+
+        assertThat(found.faults()).isEmpty();
+        assertThat(SITUATIONS)
+                .allSatisfy(situation ->
+                        assertThat(found.of(situation)).as(situation).isPositive());
+    }
+}
