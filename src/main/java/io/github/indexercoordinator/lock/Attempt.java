@@ -82,6 +82,7 @@ final class Attempt {
         }
         LockObservation locks = new LockObservation(
                 obstacles.indexerTaken() || ownRunActive.getAsBoolean(),
+                obstacles.unrecorded() && !ownRunActive.getAsBoolean(),
                 obstacles.groupTaken(),
                 reading.clock(),
                 readAt);

@@ -6,8 +6,14 @@ import java.time.Duration;
  * The state of a job's locks in all lock stores that responded to one read.
  *
  * @param jobTaken whether another owner holds the job's lock in any store, or this node's own run is not yet released
+ * @param unrecordedHolder whether that owner is not in the job's ledger, as with an {@code exec} of several jobs
  * @param groupTaken whether another owner holds the lock of one of the job's groups, or a lock that the job yields to
  * @param clock the latest of the stores' clocks, in µs since 1970
  * @param readAt when the read was sent, by the boot clock
  */
-public record LockObservation(boolean jobTaken, boolean groupTaken, long clock, Duration readAt) {}
+public record LockObservation(
+        boolean jobTaken, boolean unrecordedHolder, boolean groupTaken, long clock, Duration readAt) {
+    public LockObservation(boolean jobTaken, boolean groupTaken, long clock, Duration readAt) {
+        this(jobTaken, /* unrecordedHolder= */ false, groupTaken, clock, readAt);
+    }
+}

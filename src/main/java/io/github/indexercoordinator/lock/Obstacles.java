@@ -64,6 +64,12 @@ record Obstacles(
                         .anyMatch(holder -> holder.name().equals(holders.get(0).name()) && holder.foreign());
     }
 
+    /** Whether the job's own lock is taken, and no store's ledger of the job records a run of its holder. */
+    boolean unrecorded() {
+        return indexerTaken
+                && holders.stream().allMatch(holder -> holder.run().isEmpty());
+    }
+
     /** The time until all of them have expired, unless they are renewed. */
     Duration left() {
         return holders.stream()
