@@ -76,6 +76,8 @@ final class Attempt {
             return unavailable();
         }
         Reading reading = race.ledgers().merge(views, copies, race.terms(), claim.token());
+        // Unlike a run, a pause is valid even if this attempt stores nothing.
+        race.memory().learnPause(reading.ledger().pause());
         Obstacles obstacles = reading.obstacles();
         if (obstacles.heldBack()) {
             race.memory().stopPredicting();

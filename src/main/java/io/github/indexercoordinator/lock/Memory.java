@@ -56,6 +56,12 @@ public final class Memory {
         ledger = ledger.join(shown);
     }
 
+    void learnPause(Pause shown) {
+        if (!shown.equals(ledger.pause())) {
+            ledger = ledger.paused(ledger.pause().join(shown));
+        }
+    }
+
     /** A store remembers this run. */
     void confirm(long fence, Duration at) {
         if (fence >= ledger.fence()) {
