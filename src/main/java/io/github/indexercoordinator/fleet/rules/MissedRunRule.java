@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.fleet.rules;
 
+import java.util.stream.Stream;
+import java.util.List;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
@@ -45,7 +47,7 @@ public final class MissedRunRule extends JobRule {
     /** Quiet, because the outage was notified. */
     private void checkOutage(JobStatus job, FleetSnapshot fleet, Findings findings) {
         Instant missed = job.missedAt().orElse(Instant.EPOCH);
-        for (Member node : fleet.liveNodes()) {
+        for (Member node : knownNodes(fleet)) {
             Instant reported =
                     node.report().map(own -> own.missed().get(job.name())).orElse(Instant.EPOCH);
             missed = reported.isAfter(missed) ? reported : missed;
@@ -64,6 +66,14 @@ public final class MissedRunRule extends JobRule {
                                 : "Run it again when it is no longer paused or locked")
                 .withSince(missed)
                 .withQuiet(true));
+    }
+
+    /** A late heartbeat is no evidence that the job has run, so its report still counts. */
+    private static List<Member> knownNodes(FleetSnapshot fleet) {
+        return fleet.nodes().stream()
+                .flatMap(nodes -> Stream.of(nodes.live(), nodes.uncertain(), nodes.gone()))
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Whether no run has made up for the trigger. A run that was in progress on another node does. */
