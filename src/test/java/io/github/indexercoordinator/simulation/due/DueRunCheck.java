@@ -2,6 +2,7 @@ package io.github.indexercoordinator.simulation.due;
 
 import static io.github.indexercoordinator.simulation.World.MS;
 
+import java.util.HashSet;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
@@ -18,12 +19,16 @@ import java.util.function.Predicate;
 final class DueRunCheck {
     /** How long a trigger may take from its sender to a node's decision. */
     private static final long DELIVERY = 50 * MS;
+    /** How far the overdue rule lets a node's clock be ahead of the store's. */
+    private static final long CLOCK_TOLERANCE = 30_000 * MS;
 
     private final World world;
     private final Facts facts;
     private final Function<String, IndexerSettings> jobs;
     private final List<Due> all = new ArrayList<>();
     private final List<Due> open = new ArrayList<>();
+    /** The jobs with a queued dependent run. It takes place even if another run has started since the success. */
+    private final Set<String> acceptedDependents = new HashSet<>();
 
     enum Cause {
         SLOT("slot"),
@@ -86,6 +91,9 @@ final class DueRunCheck {
         String reason = decision.getString("event").equals("skipped") ? decision.getString("reason") : "";
         boolean accepted = Set.of("", "held", "duplicate").contains(reason);
         boolean paused = reason.equals("paused");
+        if (trigger.followUp().isPresent() && reason.isEmpty()) {
+            acceptedDependents.add(trigger.indexer());
+        }
         if (trigger.followUp().isPresent() || !(accepted || paused)) {
             return;
         }
@@ -105,7 +113,15 @@ final class DueRunCheck {
 
     /** Whether a run that starts now has a reason that no earlier run has served. */
     boolean needsRun(String job) {
-        return open.stream().anyMatch(due -> due.job.equals(job) && !isCovered(due));
+        boolean followsUpstream = acceptedDependents.remove(job);
+        return followsUpstream
+                || open.stream().anyMatch(due -> due.job.equals(job) && (!isCovered(due) || isQueuedBehindRun(due)));
+    }
+
+    /** With {@code whenBusy: queue}, a trigger that arrives just as a run starts may or may not get its own run. */
+    private boolean isQueuedBehindRun(Due due) {
+        return jobs.apply(due.job).whenBusy() == WhenBusy.QUEUE
+                && !facts.any(work -> work.isRunOf(due.job) && work.startedAt >= due.at);
     }
 
     /** What was due until this time and is neither covered nor cancelled. */
@@ -126,8 +142,8 @@ final class DueRunCheck {
             // An exec of one job makes up for a run that was missed, but not for one that a node has promised.
             return !due.accepted && due.cause != Cause.DEPENDENT && !work.isRunning() && work.endedAt >= due.at;
         }
-        // Revoking a run cancels what it would have covered.
-        if (!work.completed() && !work.stoppedByOperator()) {
+        // Revoking a run cancels what it would have covered. An abandoned run has a message of its own.
+        if (!work.completed() && !work.stoppedByOperator() && !work.abandoned) {
             return false;
         }
         if (work.startedAt >= due.at) {
@@ -145,12 +161,19 @@ final class DueRunCheck {
         }
         boolean withinMinInterval =
                 due.id.isEmpty() && work.startedAt >= due.at - job.minInterval().toMillis() * MS;
-        return withinMinInterval || lockHeldUntil(work) >= due.at;
+        return withinMinInterval || lockHeldUntil(work, job) >= due.at;
     }
 
     /** {@code whenBusy: skip} applies until the result is stored, which a store outage can delay. */
-    private static long lockHeldUntil(Work work) {
-        return work.releasedAt == Work.NEVER ? work.endedAt : work.releasedAt;
+    private static long lockHeldUntil(Work work, IndexerSettings job) {
+        if (work.releasedAt != Work.NEVER) {
+            return work.releasedAt;
+        }
+        // The lock of a dead node stays until it is revoked or expires.
+        if (work.stoppedByOperator()) {
+            return Math.max(work.endedAt, work.stoppedByOperatorAt);
+        }
+        return work.endedAt + (work.abandoned ? job.ttl().toMillis() * MS : 0);
     }
 
     /** Classifies a due run that never happened and that no problem names. */
@@ -159,9 +182,18 @@ final class DueRunCheck {
         boolean stored = due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
         if (stored ? facts.forgottenByAll(due.job, due.at) : facts.noNodeSurvivedDataLoss()) {
             facts.exception("due run forgotten by the store and by every node that knew of it", due);
+        } else if (due.cause == Cause.SLOT && !stored && isTakenForServed(due)) {
+            facts.exception("slot that no node could store, just after a run or the job's first configuration", due);
         } else {
             facts.fault(due.cause.label + " lost" + circumstance(due), due);
         }
+    }
+
+    /** The overdue rule expects no slot until shortly after a run has started, or the schedule was first stored. */
+    private boolean isTakenForServed(Due slot) {
+        long recently = slot.at - CLOCK_TOLERANCE;
+        return facts.store.scheduleStoredAt(slot.job) >= recently
+                || facts.any(work -> work.countsFor(slot.job) && work.startedAt >= recently);
     }
 
     private String circumstance(Due due) {

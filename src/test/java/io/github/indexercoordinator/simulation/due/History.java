@@ -60,7 +60,7 @@ public final class History {
         facts = new Facts(world, store, findings);
         dueRuns = new DueRunCheck(world, facts, this::settings);
         pauses = new PauseCheck(world, facts);
-        problems = new ProblemCheck(world, facts, healthy);
+        problems = new ProblemCheck(world, facts, pauses, healthy);
     }
 
     /** @param traced whether everything that happens is printed */
@@ -87,11 +87,11 @@ public final class History {
         new Scenario(this).plan();
         long end = SHORTEST;
         world.run(end);
-        while (end < LONGEST && !isSettled()) {
+        while (end < deadline() && !isSettled()) {
             end += 20 * SECOND;
             world.run(end);
         }
-        unreported().forEach(dueRuns::lost);
+        unreported().forEach(this::notReported);
         problems.unannounced().forEach(this::notAnnounced);
     }
 
@@ -107,6 +107,12 @@ public final class History {
 
     // The verdict
 
+    /** Without earlier runs to compare with, an {@code exec} of one job counts as hung after half of the timeout. */
+    private long deadline() {
+        boolean hanging = facts.any(work -> work.kind == Work.Kind.EXEC_OF_ONE_JOB && work.isRunning());
+        return LONGEST + (hanging ? settings(jobs().get(0)).timeout().toMillis() * MS / 2 : 0);
+    }
+
     private boolean isSettled() {
         return unreported().isEmpty() && problems.unannounced().isEmpty();
     }
@@ -121,18 +127,38 @@ public final class History {
         if (isLong && due.droppedByPause && !due.accepted && !problems.isNotified(due.job)) {
             return false;
         }
-        return !liveNodes().isEmpty()
-                && liveNodes().stream()
-                        .allMatch(node -> node.problems().stream().anyMatch(problem -> names(problem, due.job)));
+        return !liveNodes().isEmpty() && liveNodes().stream().allMatch(node -> reports(node, due));
     }
 
-    private static boolean names(Problem problem, String job) {
-        return problem.subject().equals(job);
+    private static boolean reports(Node node, DueRunCheck.Due due) {
+        return node.problems().stream().anyMatch(problem -> names(problem, due));
+    }
+
+    /** A deployment stops the clock of {@code expectEvery}. If it hangs, that problem concerns every job. */
+    private static boolean names(Problem problem, DueRunCheck.Due due) {
+        boolean hungDeployment = problem.key().equals(new Problem.Key("hung", "deployment"));
+        return problem.subject().equals(due.job) || (hungDeployment && due.cause == DueRunCheck.Cause.EXPECTED);
+    }
+
+    private void notReported(DueRunCheck.Due due) {
+        List<Node> silent = liveNodes().stream().filter(node -> !reports(node, due)).toList();
+        boolean onlyNewNodesAreSilent = facts.store.losses().stream()
+                .anyMatch(loss -> loss.at() >= due.at
+                        && silent.stream().allMatch(node -> node.host.startedAt > due.at));
+        if (!silent.isEmpty() && silent.size() < liveNodes().size() && onlyNewNodesAreSilent) {
+            facts.exception("due run reported only by the nodes that remember it from before a data loss", due);
+        } else {
+            dueRuns.lost(due);
+        }
     }
 
     private void notAnnounced(Work work) {
         String what = work.kind == Work.Kind.RUN ? "abandoned run" : "failed deployment";
-        facts.fault(what + " caused no message", work);
+        if (facts.lostDataSince(work.startedAt)) {
+            facts.exception(what + " caused no message, because the store lost its record first", work);
+        } else {
+            facts.fault(what + " caused no message", work);
+        }
     }
 
     // The configuration
@@ -277,8 +303,8 @@ public final class History {
         if (work.outcome == Work.Outcome.FAILED && work.countsFor(job)) {
             dueRuns.add(job, DueRunCheck.Cause.FAILURE, world.now(), "");
         }
-        boolean abandoned = work.isRunOf(job) && isAtMostOnce(job) && work.outcome == Work.Outcome.KILLED;
-        if (abandoned || (work.kind == Work.Kind.DEPLOYMENT && work.outcome != Work.Outcome.SUCCEEDED)) {
+        work.abandoned = work.isRunOf(job) && isAtMostOnce(job) && work.outcome == Work.Outcome.KILLED;
+        if (work.abandoned || (work.kind == Work.Kind.DEPLOYMENT && work.outcome != Work.Outcome.SUCCEEDED)) {
             problems.expectMessage(work);
         }
     }

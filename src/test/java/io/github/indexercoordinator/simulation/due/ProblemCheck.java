@@ -26,6 +26,7 @@ final class ProblemCheck {
 
     private final World world;
     private final Facts facts;
+    private final PauseCheck pauses;
     private final boolean healthy;
     /** By node process, the problems that it has shown and not resolved, with the time of their first appearance. */
     private final Map<Host, Map<Problem.Key, Long>> shown = new HashMap<>();
@@ -44,7 +45,8 @@ final class ProblemCheck {
 
     private record Sighting(Host node, Problem.Key key) {}
 
-    ProblemCheck(World world, Facts facts, boolean healthy) {
+    ProblemCheck(World world, Facts facts, PauseCheck pauses, boolean healthy) {
+        this.pauses = pauses;
         this.world = world;
         this.facts = facts;
         this.healthy = healthy;
@@ -127,7 +129,7 @@ final class ProblemCheck {
             firstShown.remove(key);
             long since = requireNonNull(notified.remove(key));
             boolean unseen = !everShown.contains(new Sighting(sender, key));
-            if (unseen && facts.lostDataSince(since) && !hasEvidence(key, since)) {
+            if (unseen && facts.lostDataSince(0) && !hasEvidence(key, since)) {
                 facts.exception("resolved by a node that had never seen the problem, after a data loss", key);
             } else {
                 checkRecovery(key, since, "was sent as resolved");
@@ -168,9 +170,34 @@ final class ProblemCheck {
                 && missedInOutage.contains(key.subject())
                 && facts.heartbeatLostSince(since)) {
             facts.exception("missed-run of an outage vanished with the heartbeat that reported it", key.subject());
+        } else if (facts.lostDataSince(0) && wasFalseAlarm(key)) {
+            facts.exception(key.kind() + " raised in error after a data loss, and withdrawn", key.subject());
         } else {
             facts.fault(key.kind() + " " + how + " without evidence", key.subject());
         }
+    }
+
+    /** Whether the problem rested on state that the store had lost, and that a node or the deployment restored. */
+    private boolean wasFalseAlarm(Problem.Key key) {
+        String subject = key.subject();
+        return switch (key.kind()) {
+            case "interrupted" -> !facts.any(work -> work.isRunOf(subject) && work.abandoned && isOpen(work));
+            case "exec-failed" ->
+                !facts.any(work -> work.kind == Work.Kind.DEPLOYMENT
+                        && !work.isRunning()
+                        && work.outcome != Work.Outcome.SUCCEEDED
+                        && isOpen(work));
+            case "overdue" -> pauses.isPaused(subject);
+            default -> false;
+        };
+    }
+
+    /** Whether no later run of the job has completed, or no later deployment has succeeded. */
+    private boolean isOpen(Work failed) {
+        Predicate<Work> replaces = failed.kind == Work.Kind.DEPLOYMENT
+                ? work -> work.kind == Work.Kind.DEPLOYMENT && work.outcome == Work.Outcome.SUCCEEDED
+                : work -> work.countsFor(failed.jobs.get(0)) && work.completed();
+        return !facts.any(replaces.and(work -> work.startedAt > failed.startedAt));
     }
 
     private boolean hasEvidence(Problem.Key key, long since) {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.simulation.due;
 
 import static io.github.indexercoordinator.simulation.World.MS;
 
+import io.github.indexercoordinator.fleet.snapshot.Expectations;
 import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.memory.MemoryLockStore;
 import io.github.indexercoordinator.records.MemoryRecordStore;
@@ -30,6 +31,7 @@ final class Store implements RecordStore {
     private final Consumer<JsonObject> subscribers;
     private final Set<String> announced = new HashSet<>();
     private final List<DataLoss> losses = new ArrayList<>();
+    private final Map<String, Long> schedulesStoredAt = new HashMap<>();
     private State state = State.UP;
     private Contents contents;
     private Contents snapshot;
@@ -171,7 +173,18 @@ final class Store implements RecordStore {
 
     @Override
     public Future<Boolean> write(String kind, Entry entry, long seenVersion) {
-        return state == State.UP ? Future.succeededFuture(contents.write(kind, entry, seenVersion)) : unavailable();
+        if (state != State.UP) {
+            return unavailable();
+        }
+        if (kind.equals(Expectations.KIND)) {
+            schedulesStoredAt.putIfAbsent(entry.name(), world.now());
+        }
+        return Future.succeededFuture(contents.write(kind, entry, seenVersion));
+    }
+
+    /** When a node first recorded that runs of this job are expected. */
+    long scheduleStoredAt(String job) {
+        return schedulesStoredAt.getOrDefault(job, -Work.NEVER);
     }
 
     <T> Future<T> unavailable() {

@@ -27,6 +27,8 @@ final class Work implements GuardedProcess {
     long stoppedByOperatorAt = NEVER;
 
     Outcome outcome = Outcome.RUNNING;
+    /** Whether it is an at-most-once run that was interrupted. */
+    boolean abandoned;
 
     private final World world;
     private final Promise<Ending> ending = Promise.promise();
