@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.lock;
 
-import java.time.Duration;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -71,7 +71,8 @@ public record Deployment(LockStatus lock) {
 
     /** When the lock expires unless it is renewed, in µs since 1970. */
     private long leaseEnd() {
-        return lock.clock() + lock.holder().flatMap(Holder::left).orElse(Duration.ZERO).toMillis() * 1000;
+        return lock.clock()
+                + lock.holder().flatMap(Holder::left).orElse(Duration.ZERO).toMillis() * 1000;
     }
 
     private boolean isRunning() {

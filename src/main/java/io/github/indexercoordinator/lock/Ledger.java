@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.lock;
 
-import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.LedgerField.Stored;
 import io.github.indexercoordinator.lock.LedgerField.Tagged;
 import java.time.Instant;
@@ -152,7 +152,8 @@ public record Ledger(
             return both;
         }
         LastRun run = both.last;
-        LastRun failing = new LastRun(run.fence(), run.token(), run.tries(), run.info().after(known.last.info()));
+        LastRun failing =
+                new LastRun(run.fence(), run.token(), run.tries(), run.info().after(known.last.info()));
         return new Ledger(failing, both.wanted, both.settled, both.next, both.pause, both.ids, both.fields);
     }
 

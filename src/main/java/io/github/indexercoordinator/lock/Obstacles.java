@@ -66,8 +66,7 @@ record Obstacles(
 
     /** Whether the job's own lock is taken, and no store's ledger of the job records a run of its holder. */
     boolean unrecorded() {
-        return indexerTaken
-                && holders.stream().allMatch(holder -> holder.run().isEmpty());
+        return indexerTaken && holders.stream().allMatch(holder -> holder.run().isEmpty());
     }
 
     /** The time until all of them have expired, unless they are renewed. */

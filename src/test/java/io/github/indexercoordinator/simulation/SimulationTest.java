@@ -17,7 +17,8 @@ final class SimulationTest {
     private static final String RESTART_OVERLAP = "overlap, for a node started after a restart of Redis";
 
     /** Documented exceptions must stay rare: at most this many per 100 schedules. */
-    private static final Map<String, Integer> CEILINGS = Map.of("overlap", 6, RESTART_OVERLAP, 1, "trigger lost", 2, "fence not larger", 1);
+    private static final Map<String, Integer> CEILINGS =
+            Map.of("overlap", 6, RESTART_OVERLAP, 1, "trigger lost", 2, "fence not larger", 1);
 
     static List<Fleet> fleets() {
         return Fleet.ALL;

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.fleet.monitor;
 
-import java.util.Optional;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads the {@link SharedLocks} of a snapshot. Confined to one context. */

@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.fleet.rules;
 
-import java.util.stream.Stream;
-import java.util.List;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
@@ -10,6 +8,8 @@ import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Suspensions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** A pause or a store outage has dropped a trigger, and the job has not run since. */
 public final class MissedRunRule extends JobRule {

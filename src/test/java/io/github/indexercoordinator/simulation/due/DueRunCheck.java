@@ -2,7 +2,6 @@ package io.github.indexercoordinator.simulation.due;
 
 import static io.github.indexercoordinator.simulation.World.MS;
 
-import java.util.HashSet;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
@@ -10,6 +9,7 @@ import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -179,7 +179,8 @@ final class DueRunCheck {
     /** Classifies a due run that never happened and that no problem names. */
     void lost(Due due) {
         // A run that was never stored is still expected by every node that remembers the job.
-        boolean stored = due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
+        boolean stored =
+                due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
         if (stored ? facts.forgottenByAll(due.job, due.at) : facts.noNodeSurvivedDataLoss()) {
             facts.exception("due run forgotten by the store and by every node that knew of it", due);
         } else if (due.cause == Cause.SLOT && !stored && isTakenForServed(due)) {

@@ -141,10 +141,11 @@ public final class History {
     }
 
     private void notReported(DueRunCheck.Due due) {
-        List<Node> silent = liveNodes().stream().filter(node -> !reports(node, due)).toList();
+        List<Node> silent =
+                liveNodes().stream().filter(node -> !reports(node, due)).toList();
         boolean onlyNewNodesAreSilent = facts.store.losses().stream()
-                .anyMatch(loss -> loss.at() >= due.at
-                        && silent.stream().allMatch(node -> node.host.startedAt > due.at));
+                .anyMatch(
+                        loss -> loss.at() >= due.at && silent.stream().allMatch(node -> node.host.startedAt > due.at));
         if (!silent.isEmpty() && silent.size() < liveNodes().size() && onlyNewNodesAreSilent) {
             facts.exception("due run reported only by the nodes that remember it from before a data loss", due);
         } else {
@@ -252,7 +253,9 @@ public final class History {
     private void onFullMinute() {
         Instant now = Host.instant(world.now());
         for (IndexerSettings job : configuration().indexers().values()) {
-            if (job.schedule().filter(schedule -> schedule.next(now.minusSeconds(1)).equals(now)).isPresent()) {
+            if (job.schedule()
+                    .filter(schedule -> schedule.next(now.minusSeconds(1)).equals(now))
+                    .isPresent()) {
                 String id = new TriggerSlot(Duration.ofMinutes(1)).id(now);
                 dueRuns.add(job.id(), DueRunCheck.Cause.SLOT, world.now(), id);
             }
@@ -265,7 +268,11 @@ public final class History {
         String reason = decision.getString("reason", "");
         world.tell(
                 "  %s answers %s of %s: %s %s",
-                node.name, trigger.id().orElse(trigger.source()), trigger.indexer(), decision.getString("event"), reason);
+                node.name,
+                trigger.id().orElse(trigger.source()),
+                trigger.indexer(),
+                decision.getString("event"),
+                reason);
         facts.count("reply: " + decision.getString("event") + " " + reason);
         trigger.followUp().ifPresent(followUp -> facts.count("follow-up: " + followUp.cause()));
         dueRuns.answered(trigger, sentAt, decision);

@@ -5,7 +5,6 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
-import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -102,6 +101,8 @@ final class Host implements Timers {
 
     boolean readBetween(String job, long from, long to) {
         NavigableSet<Long> times = reads.get(job);
-        return times != null && from <= to && !times.subSet(from, true, to, true).isEmpty();
+        return times != null
+                && from <= to
+                && !times.subSet(from, true, to, true).isEmpty();
     }
 }

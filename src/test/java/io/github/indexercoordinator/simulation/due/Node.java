@@ -85,7 +85,8 @@ final class Node {
         followUps = new FollowUpLoop(
                 host.name, ledgers, polls, this::trigger, host, host.wallClock(), Duration.ofSeconds(15));
         monitor = monitor(polls, ledgers, records);
-        notifier = new RecordingNotifier(records, host.name, host.wallClock(), message -> history.problems.sent(host, message));
+        notifier = new RecordingNotifier(
+                records, host.name, host.wallClock(), message -> history.problems.sent(host, message));
     }
 
     private RunResources resources() {

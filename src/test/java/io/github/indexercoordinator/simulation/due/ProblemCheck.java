@@ -3,8 +3,6 @@ package io.github.indexercoordinator.simulation.due;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 import static java.util.Objects.requireNonNull;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.notify.RecordingNotifier;
@@ -12,9 +10,11 @@ import io.github.indexercoordinator.simulation.World;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Problems and messages need a real cause, and they end only on evidence. */
@@ -106,7 +106,9 @@ final class ProblemCheck {
     private long startOf(Problem problem) {
         long read = world.now() - STALENESS;
         boolean aboutNode = problem.kind().equals("node-gone");
-        return Math.min(read, problem.since().filter(since -> !aboutNode).map(Host::time).orElse(read));
+        return Math.min(
+                read,
+                problem.since().filter(since -> !aboutNode).map(Host::time).orElse(read));
     }
 
     /** A missed run is not listed separately while the job is overdue. */

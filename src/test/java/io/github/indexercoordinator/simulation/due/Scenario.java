@@ -228,7 +228,10 @@ final class Scenario {
         long downtime = SECOND + world.upTo(world.chance(0.5) ? 10 * SECOND : 3 * MINUTE);
         if (world.chance(0.6)) {
             // Random times rarely hit a run, or one with another trigger queued behind it.
-            String job = history.jobs().stream().filter(history::isAtMostOnce).findFirst().orElseGet(this::anyJob);
+            String job = history.jobs().stream()
+                    .filter(history::isAtMostOnce)
+                    .findFirst()
+                    .orElseGet(this::anyJob);
             trigger(job);
             if (world.chance(0.5)) {
                 world.after(100 * MS, () -> trigger(job));
