@@ -46,7 +46,9 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, shown by status.")
     private String reason = "";
 
-    @Option(names = "--keep-longer", description = "Keep a longer pause as it is. A shorter one continues after resume --reason.")
+    @Option(
+            names = "--keep-longer",
+            description = "Keep a longer pause as it is. A shorter one continues after resume --reason.")
     private boolean keepLonger;
 
     PauseCommand(CoordinatorCommand root) {
@@ -104,7 +106,7 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         String running = paused.status()
                 .holder()
                 .filter(held -> paused.status().currentRun().isPresent())
-.map(held -> "; the current run on " + HolderText.who(held) + " continues")
+                .map(held -> "; the current run on " + HolderText.who(held) + " continues")
                 .orElse("");
         Pause before = paused.status().ledger().pause();
         Optional<String> longer = paused.status()

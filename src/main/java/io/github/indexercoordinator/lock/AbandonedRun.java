@@ -41,10 +41,10 @@ public record AbandonedRun(String node, String runId, Instant at, long startedAt
     /** Records an abandoned run at a time in milliseconds since 1970, unless an operator has revoked it. */
     static Ledger record(Ledger ledger, LastRun run, long at) {
         if (ledger.settled() > run.fence()) {
-return ledger;
-}
-// A release that is repeated after a write conflict may have found a queued trigger, but keeps its time.
-Optional<AbandonedRun> recorded = ledger.get(FIELD, run.fence()).flatMap(value -> value);
+            return ledger;
+        }
+        // A release that is repeated after a write conflict may have found a queued trigger, but keeps its time.
+        Optional<AbandonedRun> recorded = ledger.get(FIELD, run.fence()).flatMap(value -> value);
         AbandonedRun abandoned = new AbandonedRun(
                 run.info().node(),
                 OwnerToken.runId(run.token()),

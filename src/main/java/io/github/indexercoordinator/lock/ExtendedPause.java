@@ -11,16 +11,24 @@ final class ExtendedPause {
     /** The pause has the number of the one that replaced it. */
     private static final LedgerField<Pause> FIELD = new LedgerField<>(
             "extendedPause",
-            pause -> JsonObject.of("number", pause.number(), "until", pause.until(), "by", pause.by(), "reason", pause.reason()),
-            json -> new Pause(json.getLong("number"), json.getLong("until"), json.getString("by", ""), json.getString("reason", ""), 0));
+            pause -> JsonObject.of(
+                    "number", pause.number(), "until", pause.until(), "by", pause.by(), "reason", pause.reason()),
+            json -> new Pause(
+                    json.getLong("number"),
+                    json.getLong("until"),
+                    json.getString("by", ""),
+                    json.getString("reason", ""),
+                    0));
 
     private ExtendedPause() {}
 
     /** Records what the next pause replaces, at a time in µs. A script that repeats its own pause keeps the record. */
     static Ledger keep(Ledger ledger, Pause next, long clock) {
-        Optional<Pause> replaced = ledger.pause().reason().equals(next.reason()) ? beneath(ledger) : Optional.of(ledger.pause());
+        Optional<Pause> replaced =
+                ledger.pause().reason().equals(next.reason()) ? beneath(ledger) : Optional.of(ledger.pause());
         return replaced.filter(pause -> pause.until() > clock)
-                .map(pause -> ledger.withNewest(FIELD, clock, new Pause(next.number(), pause.until(), pause.by(), pause.reason(), 0)))
+                .map(pause -> ledger.withNewest(
+                        FIELD, clock, new Pause(next.number(), pause.until(), pause.by(), pause.reason(), 0)))
                 .orElse(ledger);
     }
 
@@ -28,11 +36,14 @@ final class ExtendedPause {
     static Pause restored(Ledger ledger, long clock) {
         return beneath(ledger)
                 .filter(pause -> pause.until() > clock)
-                .map(pause -> new Pause(ledger.pause().nextNumber(clock), pause.until(), pause.by(), pause.reason(), clock / 1000))
+                .map(pause -> new Pause(
+                        ledger.pause().nextNumber(clock), pause.until(), pause.by(), pause.reason(), clock / 1000))
                 .orElseGet(() -> ledger.pause().ended(clock));
     }
 
     private static Optional<Pause> beneath(Ledger ledger) {
-        return ledger.get(FIELD).map(LedgerField.Tagged::value).filter(pause -> pause.number() == ledger.pause().number());
+        return ledger.get(FIELD)
+                .map(LedgerField.Tagged::value)
+                .filter(pause -> pause.number() == ledger.pause().number());
     }
 }

@@ -134,7 +134,10 @@ public record LockOperations(LockStores stores) {
     public Future<Changed> pauseAtLeast(String indexer, Pause.Order order) {
         return change(indexer, status -> {
             Pause next = status.ledger().pause().followedBy(order, status.clock());
-            return status.ledger().pause().until() > next.until() ? status.ledger() : Suspensions.replacePause(ExtendedPause.keep(status.ledger(), next, status.clock()), next, status.clock());
+            return status.ledger().pause().until() > next.until()
+                    ? status.ledger()
+                    : Suspensions.replacePause(
+                            ExtendedPause.keep(status.ledger(), next, status.clock()), next, status.clock());
         });
     }
 
@@ -146,7 +149,10 @@ public record LockOperations(LockStores stores) {
     /** Ends a job's pause only if it has this reason. A shorter pause that {@link #pauseAtLeast} replaced continues. */
     public Future<Changed> resume(String indexer, String reason) {
         return change(
-                indexer, status -> status.ledger().pause().reason().equals(reason) ? replacePause(status, ExtendedPause.restored(status.ledger(), status.clock())) : status.ledger());
+                indexer,
+                status -> status.ledger().pause().reason().equals(reason)
+                        ? replacePause(status, ExtendedPause.restored(status.ledger(), status.clock()))
+                        : status.ledger());
     }
 
     private static Ledger resumed(LockStatus status) {

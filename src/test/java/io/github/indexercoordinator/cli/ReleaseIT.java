@@ -79,7 +79,7 @@ final class ReleaseIT extends OneRedis {
         Spoken spoken = exec.get(20, TimeUnit.SECONDS);
         assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("the lease is lost (revoked)"), spoken.err());
-assertEquals("null", site.probe.tell("get", KEY), "the lock is free once the processes have exited");
+        assertEquals("null", site.probe.tell("get", KEY), "the lock is free once the processes have exited");
     }
 
     @Test

@@ -168,9 +168,7 @@ final class StatusIT extends OneRedis {
         begun(Duration.ofMinutes(30));
         lock("price", OWNER);
         String text = done("status");
-        assertTrue(
-                text.startsWith("price has been running on web2 for more than 15 min; it usually takes 50 s"),
-                text);
+        assertTrue(text.startsWith("price has been running on web2 for more than 15 min; it usually takes 50 s"), text);
         assertThat(text).contains("indexer-coordinator cancel price");
     }
 
@@ -368,12 +366,15 @@ final class StatusIT extends OneRedis {
         site = new OperationsSite(directory, "price: { group: catalog }, stock: { group: catalog }");
         begun(Duration.ofSeconds(30));
         lock("price", OWNER);
-lock("group.catalog", OWNER);
-JsonObject asked =
-new JsonObject().put("trigger", "t-7").put("source", "cli").put("at", System.currentTimeMillis());
-site.probe.remember("stock", new JsonObject().put("wanted", 1).put("next", asked));
+        lock("group.catalog", OWNER);
+        JsonObject asked =
+                new JsonObject().put("trigger", "t-7").put("source", "cli").put("at", System.currentTimeMillis());
+        site.probe.remember("stock", new JsonObject().put("wanted", 1).put("next", asked));
         String text = done("status");
-        assertTrue(text.matches("(?s).*stock +waiting .*; t-7 queued for [0-9]+ s, behind price on web2 \\(group catalog\\)\n.*"), text);
+        assertTrue(
+                text.matches(
+                        "(?s).*stock +waiting .*; t-7 queued for [0-9]+ s, behind price on web2 \\(group catalog\\)\n.*"),
+                text);
         assertThat(done("status stock")).contains("behind price").doesNotContain("running  web2");
     }
 

@@ -69,11 +69,11 @@ final class DoorIT extends DoorSite {
         node("web1", LONG);
         program.destroyForcibly();
         eventually("the lock is free", () -> probe.tell("get", KEY).equals("null"));
-assertEquals("interrupted", probe.outcome("price"), "the program was killed before it unlocked");
-}
+        assertEquals("interrupted", probe.outcome("price"), "the program was killed before it unlocked");
+    }
 
-@Test
-void aRestartWhileNoStoreRespondsFreesNothing() throws Exception {
+    @Test
+    void aRestartWhileNoStoreRespondsFreesNothing() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program("python");
         assertEquals("True", say(program, "lock"));

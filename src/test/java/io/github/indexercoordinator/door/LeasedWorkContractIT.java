@@ -165,7 +165,8 @@ final class LeasedWorkContractIT extends DoorSite {
                                 "work");
                     case RELAYED_EXEC -> call(launcher, "/none", "exec", "price", "--", "bash", "work");
                     case SOCKET_LOCK ->
-                        shell("cd '%s'; . '%s/door.sh'; door lock 10 price && . ./work && door unlock".formatted(folder, CLIENTS));
+                        shell("cd '%s'; . '%s/door.sh'; door lock 10 price && . ./work && door unlock"
+                                .formatted(folder, CLIENTS));
                 };
         eventually("the work has started", () -> Files.exists(folder.resolve("started")));
         return caller;

@@ -42,10 +42,10 @@ final class RevokeIT {
         revoke(other(holder));
         assertEquals("revoked", holder.events().first("lock-lost", "price").getString("cause"));
         answer(command.stopped());
-assertTrue(fleet.probe().tell("get", KEY).startsWith("revoked:"), "the command is still running");
-command.exit(143);
-assertEquals("lock-lost", holder.events().first("released", "price").getString("outcome"));
-assertEquals("null", fleet.probe().tell("get", KEY));
+        assertTrue(fleet.probe().tell("get", KEY).startsWith("revoked:"), "the command is still running");
+        command.exit(143);
+        assertEquals("lock-lost", holder.events().first("released", "price").getString("outcome"));
+        assertEquals("null", fleet.probe().tell("get", KEY));
         nobodyRunsItOnceTheLockIsFree();
     }
 

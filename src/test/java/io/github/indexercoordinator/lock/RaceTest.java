@@ -173,7 +173,8 @@ final class RaceTest {
                 .encode());
         Memory memory = new Memory();
         memory.learn(copy.ledger());
-        memory.startPredicting(Duration.ZERO); memory.shown(redis, copy, 1_000_001, Duration.ZERO);
+        memory.startPredicting(Duration.ZERO);
+        memory.shown(redis, copy, 1_000_001, Duration.ZERO);
         assertEquals(
                 1_000_000, memory.guess(redis, 1, Duration.ZERO).orElseThrow().clock());
     }

@@ -6,82 +6,81 @@ import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code cancel} stops the current run, and drops the queued trigger and the retry. */
 final class CancelTest {
-private final VirtualFleet fleet;
+    private final VirtualFleet fleet;
 
-CancelTest(@TempDir Path folder) { fleet = new VirtualFleet(folder); }
+    CancelTest(@TempDir Path folder) {
+        fleet = new VirtualFleet(folder);
+    }
 
-@Test
-void stopsTheRunAndDropsTheQueuedTrigger() throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { whenBusy: queue, retries: [5s] } }");
-fleet.trigger("web1", "a", "t1");
-fleet.advanceSeconds(1);
-fleet.trigger("web2", "a", "t2");
+    @Test
+    void stopsTheRunAndDropsTheQueuedTrigger() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { whenBusy: queue, retries: [5s] } }");
+        fleet.trigger("web1", "a", "t1");
+        fleet.advanceSeconds(1);
+        fleet.trigger("web2", "a", "t2");
 
-Canceller.Result result = shop.cancel("a");
-fleet.advanceSeconds(20);
-assertThat(result.droppedTrigger()).isTrue();
-assertThat(fleet.command(0).stopped().succeeded()).isTrue();
-assertThat(fleet.store().owner("a")).as("its processes are still running").isNotEmpty();
+        Canceller.Result result = shop.cancel("a");
+        fleet.advanceSeconds(20);
+        assertThat(result.droppedTrigger()).isTrue();
+        assertThat(fleet.command(0).stopped().succeeded()).isTrue();
+        assertThat(fleet.store().owner("a"))
+                .as("its processes are still running")
+                .isNotEmpty();
 
-fleet.command(0).ended(143);
-assertThat(fleet.store().owner("a")).isEmpty();
-fleet.advanceSeconds(300);
-assertThat(fleet.runs()).hasSize(1);
-assertThat(shop.status("a").cancelledBy("t2")).contains("ops");
-assertThat(shop.messages()).isEmpty();
-}
+        fleet.command(0).ended(143);
+        assertThat(fleet.store().owner("a")).isEmpty();
+        fleet.advanceSeconds(300);
+        assertThat(fleet.runs()).hasSize(1);
+        assertThat(shop.status("a").cancelledBy("t2")).contains("ops");
+        assertThat(shop.messages()).isEmpty();
+    }
 
-@Test
-void droppedRetryMakesTheFailureFinal() throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { retries: [1m] } }");
-fleet.trigger("web1", "a", "t1");
-fleet.exit(0, 1);
+    @Test
+    void droppedRetryMakesTheFailureFinal() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { retries: [1m] } }");
+        fleet.trigger("web1", "a", "t1");
+        fleet.exit(0, 1);
 
-assertThat(shop.cancel("a").droppedRetry()).isTrue();
-fleet.advanceSeconds(300);
+        assertThat(shop.cancel("a").droppedRetry()).isTrue();
+        fleet.advanceSeconds(300);
 
-assertThat(fleet.runs()).hasSize(1);
-assertThat(shop.messages()).containsExactly("opened failing a");
-}
+        assertThat(fleet.runs()).hasSize(1);
+        assertThat(shop.messages()).containsExactly("opened failing a");
+    }
 
-@Test
-void leavesADeploymentAloneAndDoesNotAffectLaterTriggers() throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
-ExecProcess deployment = shop.exec("--all");
-fleet.trigger("web1", "a", "t1");
+    @Test
+    void leavesADeploymentAloneAndDoesNotAffectLaterTriggers() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
+        ExecProcess deployment = shop.exec("--all");
+        fleet.trigger("web1", "a", "t1");
 
-assertThat(shop.cancel("a").otherHolder()).isPresent();
-fleet.trigger("web1", "a", "t2");
-fleet.advanceSeconds(60);
-assertThat(deployment.result().isComplete()).isFalse();
+        assertThat(shop.cancel("a").otherHolder()).isPresent();
+        fleet.trigger("web1", "a", "t2");
+        fleet.advanceSeconds(60);
+        assertThat(deployment.result().isComplete()).isFalse();
 
-deployment.exit(0);
-fleet.advanceSeconds(5);
-fleet.exit(0, 0);
-assertThat(fleet.published("lock-won", "triggerId")).containsExactly("t2");
-assertThat(shop.status("a").cancelledBy("t2")).isEmpty();
-}
+        deployment.exit(0);
+        fleet.advanceSeconds(5);
+        fleet.exit(0, 0);
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("t2");
+        assertThat(shop.status("a").cancelledBy("t2")).isEmpty();
+    }
 
-@Test
-void cancelledAtMostOnceRunIsNotReportedAsAbandoned() throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { onInterrupt: fail } }");
-fleet.trigger("web1", "a", "t1");
+    @Test
+    void cancelledAtMostOnceRunIsNotReportedAsAbandoned() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { onInterrupt: fail } }");
+        fleet.trigger("web1", "a", "t1");
 
-shop.cancel("a");
-fleet.advanceSeconds(20);
-fleet.command(0).ended(143);
-fleet.advanceSeconds(300);
+        shop.cancel("a");
+        fleet.advanceSeconds(20);
+        fleet.command(0).ended(143);
+        fleet.advanceSeconds(300);
 
-assertThat(shop.messages()).isEmpty();
-}
-
+        assertThat(shop.messages()).isEmpty();
+    }
 }

@@ -65,7 +65,10 @@ public final class ObservedFleet {
         LocalNode node = new LocalNode(
                 "test", "web1", new LocalProblems(live.redactor()), role -> role, job -> Future.succeededFuture(""));
         monitor = new PollerBridge(live, sources, node, fleet.time());
-        notifier = new RecordingNotifier(records, "web1", fleet.wallClock(),
+        notifier = new RecordingNotifier(
+                records,
+                "web1",
+                fleet.wallClock(),
                 message -> messages.add((message.resolved() ? "resolved " : "opened ") + label(message.problem())));
         pollRegularly();
     }
@@ -76,7 +79,7 @@ public final class ObservedFleet {
     }
 
     private HealthReport report() {
-        
+
         return Eventually.answer(monitor.evaluate());
     }
 
@@ -149,7 +152,13 @@ public final class ObservedFleet {
             Duration wait = Duration.ofMinutes(20);
             result = new Exec(
                             new Exec.Order(target, wait, wait, RunInfo.exec("shell", kind), /* resumes= */ false),
-                            new WorkHost(fleet.operations().stores(), Optional.empty(), this, fleet.time(), random, Runnable::run),
+                            new WorkHost(
+                                    fleet.operations().stores(),
+                                    Optional.empty(),
+                                    this,
+                                    fleet.time(),
+                                    random,
+                                    Runnable::run),
                             new Memory(),
                             fleet.wallClock(),
                             () -> OwnerToken.create("shell", 1, random),

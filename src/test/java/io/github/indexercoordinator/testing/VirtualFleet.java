@@ -68,21 +68,22 @@ public final class VirtualFleet {
     public void start(String yaml, String... names) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\n" + yaml);
         for (String name : names) {
-nodes.put(name, new VirtualNode(load(file, name)));
-}
-advanceSeconds(1);
-}
+            nodes.put(name, new VirtualNode(load(file, name)));
+        }
+        advanceSeconds(1);
+    }
 
-/** The configuration of the last {@link #start}, as a process with this node name loads it. */
-public Configuration configuration(String name) throws Exception {
-return load(folder.resolve("c.yaml"), name);
-}
+    /** The configuration of the last {@link #start}, as a process with this node name loads it. */
+    public Configuration configuration(String name) throws Exception {
+        return load(folder.resolve("c.yaml"), name);
+    }
 
-private Configuration load(Path file, String name) throws Exception {
-return new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, (root, discover) -> {
-throw new InstallationException("there is no Magento in this test");
-}).load(file);
-}
+    private Configuration load(Path file, String name) throws Exception {
+        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, (root, discover) -> {
+                    throw new InstallationException("there is no Magento in this test");
+                })
+                .load(file);
+    }
 
     /** None of the node's timers fires any more. */
     public void kill(String node) {
@@ -124,9 +125,11 @@ throw new InstallationException("there is no Magento in this test");
     }
 
     /** The command at this index of {@link #runs()}. */
-public ScriptedLauncher.Command command(int run) { return commands.get(run); }
+    public ScriptedLauncher.Command command(int run) {
+        return commands.get(run);
+    }
 
-/** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
+    /** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
     public void lockBriefly(String job, String program) {
         LockStatus status = operations().status(job).result();
         LockObservation free = new LockObservation(false, false, status.clock(), time.now());
@@ -149,9 +152,11 @@ public ScriptedLauncher.Command command(int run) { return commands.get(run); }
         return time;
     }
 
-    public InstantSource wallClock() { return wallClock; }
+    public InstantSource wallClock() {
+        return wallClock;
+    }
 
-public SilenceableStore store() {
+    public SilenceableStore store() {
         return store;
     }
 
@@ -212,7 +217,8 @@ public SilenceableStore store() {
                     random,
                     configuration::lockKey,
                     configuration.triggers().remember(),
-                    /* hears= */ false, configuration.maxRuns(),
+                    /* hears= */ false,
+                    configuration.maxRuns(),
                     new RunOutputs(time),
                     line -> line,
                     Optional.empty(),

@@ -51,10 +51,12 @@ final class JobRulesTest {
     void pauseCountsOnlyIfItStartedBeforeTheJobWasOverdue() throws Exception {
         SnapshotBuilder fleet = overdue();
         long until = NOW.plusSeconds(60).toEpochMilli() * 1000;
-        fleet.pause = new Pause(1, until, "ops", "", NOW.minus(Duration.ofMinutes(59)).toEpochMilli());
+        fleet.pause =
+                new Pause(1, until, "ops", "", NOW.minus(Duration.ofMinutes(59)).toEpochMilli());
         assertThat(fleet.problems()).isEmpty();
 
-        fleet.pause = new Pause(1, until, "ops", "", NOW.minus(Duration.ofMinutes(57)).toEpochMilli());
+        fleet.pause =
+                new Pause(1, until, "ops", "", NOW.minus(Duration.ofMinutes(57)).toEpochMilli());
         assertThat(fleet.problems()).isEqualTo("overdue price");
     }
 
@@ -159,12 +161,11 @@ final class JobRulesTest {
         assertThat(fleet.build().jobs().get(0).lock().state()).isEqualTo(LockStatus.State.WAITING);
     }
 
+    @Test
+    void grantThatNeverStartedIsNotARun() throws Exception {
+        SnapshotBuilder fleet = overdue();
+        fleet.grantRetracted(Duration.ofSeconds(20));
 
-@Test
-void grantThatNeverStartedIsNotARun() throws Exception {
-SnapshotBuilder fleet = overdue();
-fleet.grantRetracted(Duration.ofSeconds(20));
-
-assertThat(fleet.problems()).isEqualTo("overdue price");
-}
+        assertThat(fleet.problems()).isEqualTo("overdue price");
+    }
 }

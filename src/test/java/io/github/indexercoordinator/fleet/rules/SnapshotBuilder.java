@@ -84,12 +84,12 @@ final class SnapshotBuilder {
     }
 
     void grantRetracted(Duration ago) {
-start("web1", "exec", ago);
-last = last.neverStarted(NOW.minus(ago).toEpochMilli());
-runs = runs.including(last.info());
-}
+        start("web1", "exec", ago);
+        last = last.neverStarted(NOW.minus(ago).toEpochMilli());
+        runs = runs.including(last.info());
+    }
 
-void running(Duration ago, Duration leaseLeft) {
+    void running(Duration ago, Duration leaseLeft) {
         start("web1", "cli", ago);
         holder = Optional.of(new Holder(
                 "price", last.token(), Optional.of(leaseLeft), "redis", Optional.of(last.info()), Optional.of(ago)));
