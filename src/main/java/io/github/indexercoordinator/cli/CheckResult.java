@@ -25,9 +25,13 @@ record CheckResult(State state, String headline, List<String> details) {
     }
 
     static CheckResult of(FleetStatus fleet) {
-        List<Problem> problems = fleet.problems();
-        List<String> details = problems.stream()
-                .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> " + problem.remedy())
+        List<Problem> problems = fleet.problems().stream()
+                .filter(problem -> !problem.isSilenced())
+                .toList();
+        int silenced = fleet.problems().size() - problems.size();
+        List<String> details = fleet.problems().stream()
+                .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> "
+                        + ProblemsText.nextStep(problem, fleet.at()))
                 .toList();
         if (fleet.readFailure().isPresent()) {
             return new CheckResult(State.UNKNOWN, fleet.readFailure().get(), details);
@@ -35,7 +39,8 @@ record CheckResult(State state, String headline, List<String> details) {
         if (problems.isEmpty()) {
             List<String> missing = fleet.snapshot().missing();
             return missing.isEmpty() || !Servers.shared(fleet.snapshot().configuration())
-                    ? new CheckResult(State.OK, "no problems", List.of())
+                    ? new CheckResult(
+                            State.OK, "no problems" + (silenced == 0 ? "" : " (" + silenced + " silenced)"), details)
                     : unknown("could not read the " + String.join(" and ", missing));
         }
         Problem worst = problems.get(0);

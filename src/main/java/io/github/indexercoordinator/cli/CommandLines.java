@@ -7,6 +7,7 @@ import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.log.StandardStream;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -38,6 +39,7 @@ public final class CommandLines {
                 .addSubcommand(new PauseCommand(root))
                 .addSubcommand(new ResumeCommand(root))
                 .addSubcommand(new CancelCommand(root))
+                .addSubcommand(new SilenceCommand(root))
                 .addSubcommand(new ReleaseCommand(root))
                 .addSubcommand(new ForgetCommand(root))
                 .addSubcommand(new DoctorCommand(root))
@@ -66,6 +68,12 @@ public final class CommandLines {
         @Override
         public int handleParseException(ParameterException failure, String[] arguments) {
             CommandLine command = failure.getCommandLine();
+            if (command.getCommand() instanceof StatusCommand
+                    && List.of(arguments).contains("--check")) {
+                CheckResult result = CheckResult.unknown(String.valueOf(failure.getMessage()));
+                result.lines().forEach(command.getOut()::println);
+                return result.state().exitCode;
+            }
             PrintWriter err = command.getErr();
             err.println(Terminal.text(failure.getMessage()));
             if (!UnmatchedArgumentException.printSuggestions(failure, err)) {

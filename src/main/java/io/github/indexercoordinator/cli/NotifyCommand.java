@@ -30,7 +30,7 @@ final class NotifyCommand extends Subcommand {
         List<TestDelivery> results;
         try (CommandLoop loop = new CommandLoop()) {
             results = loop.await(() -> Future.all(targets.stream()
-                            .map(target -> TestDelivery.send(loop.vertx(), target, configuration.node()))
+                            .map(target -> TestDelivery.send(loop.vertx(), target, configuration))
                             .toList())
                     .map(all -> all.<TestDelivery>list()));
         }

@@ -1,13 +1,17 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import java.util.Optional;
 
 /** Who intervenes by the command line, as others are shown it. */
 final class Operator {
     private Operator() {}
 
-    /** {@code deploy@web1}: the process's user, and the name of this node. */
+    /** {@code deploy@web1}: the user who called sudo, or else the process's user, and the name of this node. */
     static String of(Configuration configuration) {
-        return System.getProperty("user.name", "unknown") + "@" + configuration.node();
+        String user = Optional.ofNullable(System.getenv("SUDO_USER"))
+                .filter(name -> name.matches("[\\w.@-]{1,64}"))
+                .orElseGet(() -> System.getProperty("user.name", "unknown"));
+        return user + "@" + configuration.node();
     }
 }

@@ -4,6 +4,8 @@ import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +21,7 @@ record ProblemsText(FleetStatus fleet, boolean coloured) {
         for (Problem problem : fleet.problems()) {
             Style style = problem.severity() == Problem.Severity.CRITICAL ? Style.fg_red : Style.fg_yellow;
             lines.add(new TextTable.Cell(headline(problem), style).styled(coloured));
-            lines.add("  -> " + Terminal.text(problem.remedy()));
+            lines.add("  -> " + Terminal.text(nextStep(problem, fleet.at())));
         }
         for (JobStatus job : fleet.jobs()) {
             Optional.ofNullable(fleet.details().outputs().get(job.name()))
@@ -29,6 +31,17 @@ record ProblemsText(FleetStatus fleet, boolean coloured) {
             lines.add("");
         }
         return lines;
+    }
+
+    /** The remedy, after the silence if there is one. */
+    static String nextStep(Problem problem, Instant now) {
+        return problem.notes()
+                        .silence()
+                        .map(silence -> "silenced for another "
+                                + TimeText.atMost(Duration.between(now, silence.until())) + " by " + silence.by()
+                                + (silence.reason().isEmpty() ? "" : " (" + silence.reason() + ")") + ". ")
+                        .orElse("")
+                + problem.remedy();
     }
 
     private String headline(Problem problem) {

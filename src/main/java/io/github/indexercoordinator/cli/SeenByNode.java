@@ -126,7 +126,8 @@ record SeenByNode(JsonObject locks, JsonObject here, List<JsonObject> runs) {
                 SharedLocks.UNKNOWN,
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Map.of());
     }
 
     private LockStatus lock(String indexer) {

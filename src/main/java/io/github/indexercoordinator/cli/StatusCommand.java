@@ -8,6 +8,10 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,12 +50,21 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             description = "The node to query if all lock stores are down. Default: $$COORDINATOR_NODE, or this host's.")
     private @Nullable String node;
 
+    @Option(
+            names = {"-t", "--timeout"},
+            paramLabel = "SECONDS",
+            description = "With --check: report UNKNOWN if there is no result after this time.")
+    private int timeout;
+
     StatusCommand(CoordinatorCommand root) {
         super(root);
     }
 
     @Override
     public Integer call() throws Exception {
+        if (timeout < 0 || (timeout > 0 && !check)) {
+            throw misused("--timeout takes a positive number of seconds, and needs --check");
+        }
         if (!check) {
             return run();
         }
@@ -59,11 +72,26 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             throw misused("--check cannot be combined with --follow");
         }
         try {
-            return run();
+            return timeout == 0 ? run() : runWithTimeout();
         } catch (CommandFailure | ConfigurationException failure) {
             CheckResult result = CheckResult.unknown(String.valueOf(failure.getMessage()));
             result.lines().forEach(json ? this::note : this::say);
             return result.state().exitCode;
+        }
+    }
+
+    private int runWithTimeout() throws Exception {
+        FutureTask<Integer> task = new FutureTask<>(this::run);
+        Thread thread = new Thread(task, "status-check");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return task.get(timeout, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            task.cancel(/* mayInterruptIfRunning= */ true);
+            throw new CommandFailure(ExitCode.UNAVAILABLE, "no result within " + timeout + " s");
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
         }
     }
 

@@ -21,6 +21,7 @@ import org.slf4j.event.Level;
  * @param warnings what is allowed but looks like a mistake, to be logged once
  * @param maxRuns the limit on concurrent job runs on this node; 0 means no limit
  * @param settings the same values by key, for comparing and printing
+ * @param minNodes the fewest live nodes that are no problem; 0 means that each gone node is one
  */
 public record Configuration(
         Path file,
@@ -42,7 +43,55 @@ public record Configuration(
         List<String> warnings,
         int maxRuns,
         NotifySettings notifications,
-        EffectiveSettings settings) {
+        EffectiveSettings settings,
+        int minNodes) {
+
+    /** A configuration that expects no particular number of nodes. */
+    public Configuration(
+            Path file,
+            String node,
+            String namespace,
+            RedisSettings redis,
+            Optional<MysqlSettings> mysql,
+            Optional<MagentoSettings> magento,
+            LockSettings lock,
+            TriggerSettings triggers,
+            EventSettings events,
+            HistorySettings history,
+            StopSettings stop,
+            HttpSettings http,
+            Optional<DoorSettings> door,
+            LogSettings log,
+            Map<String, IndexerSettings> indexers,
+            String hash,
+            List<String> warnings,
+            int maxRuns,
+            NotifySettings notifications,
+            EffectiveSettings settings) {
+        this(
+                file,
+                node,
+                namespace,
+                redis,
+                mysql,
+                magento,
+                lock,
+                triggers,
+                events,
+                history,
+                stop,
+                http,
+                door,
+                log,
+                indexers,
+                hash,
+                warnings,
+                maxRuns,
+                notifications,
+                settings,
+                0);
+    }
+
     /** A configuration without a limit on concurrent runs. */
     public Configuration(
             Path file,

@@ -27,6 +27,7 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
         Optional<MysqlSettings> mysql = new MysqlReader(values, files).read();
         LeaseReader leases = new LeaseReader(values, SlowestStore.of(redis, mysql));
         LockSettings lock = leases.lock();
+        int minNodes = values.get(Schema.MIN_NODES);
         // The order matters: the hash, the warnings and the settings cover only the keys read before them.
         return new Configuration(
                 file.path(),
@@ -51,7 +52,8 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
                         values.get(Schema.NOTIFY_FAILURES),
                         values.get(Schema.NOTIFY_REMIND),
                         NotifyTargets.resolved(values, files)),
-                values.settings(file.text(), substitution.references()));
+                values.settings(file.text(), substitution.references()),
+                minNodes);
     }
 
     private String node() {
@@ -105,6 +107,8 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
             dependencies.checkLedgerSizes();
         }
         indexers.values().forEach(new JobWarnings(values, substitution)::check);
+        indexers.values().forEach(new ExpectationWarnings(values)::check);
+        NotifyTargets.warnOfUnknownJobs(values, indexers.keySet());
         return indexers;
     }
 }

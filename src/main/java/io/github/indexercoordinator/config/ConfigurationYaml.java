@@ -83,6 +83,23 @@ public final class ConfigurationYaml {
     }
 
     private Map<String, Object> target(NotifySettings.Target target) {
+        Map<String, Object> keys = new LinkedHashMap<>(destination(target));
+        if (target instanceof NotifySettings.Webhook webhook
+                && !webhook.headers().isEmpty()) {
+            Map<String, Object> headers = new TreeMap<>(webhook.headers());
+            headers.replaceAll((name, value) -> Redactor.MASK);
+            keys.put("headers", headers);
+        }
+        if (!target.filter().jobs().isEmpty()) {
+            keys.put("jobs", target.filter().jobs());
+        }
+        if (target.filter().onlyCritical()) {
+            keys.put("severity", "critical");
+        }
+        return keys;
+    }
+
+    private Map<String, Object> destination(NotifySettings.Target target) {
         if (target instanceof NotifySettings.Mail mail) {
             String server = Redactor.withoutLogin(mail.uri().value());
             Map<String, Object> keys = new TreeMap<>(Map.of("uri", server, "from", mail.from(), "to", mail.to()));

@@ -45,7 +45,13 @@ final class ConfiguredSecrets {
 
     private static List<String> of(NotifySettings.Target target) {
         if (target instanceof NotifySettings.Webhook webhook) {
-            return ofUrl(webhook.url());
+            Stream<String> headers = webhook.headers().entrySet().stream()
+                    // The last word is the credential, also after a scheme such as Bearer.
+                    .flatMap(header ->
+                            SecretRules.inVariable(
+                                    header.getKey(), header.getValue().value().replaceFirst(".* ", ""))
+                                    .stream());
+            return Stream.concat(ofUrl(webhook.url()).stream(), headers).toList();
         }
         if (target instanceof NotifySettings.Slack slack) {
             return ofUrl(slack.url());

@@ -48,6 +48,7 @@ final class IndexerReader {
 
     IndexerSettings read(String id, List<String> groups) {
         LockSettings terms = leases.of(id, lock);
+        ZoneId jobZone = values.of(id, Schema.SCHEDULE_ZONE, zone);
         return new IndexerSettings(
                 id,
                 forIndexer(values.of(id, Schema.COMMAND, command), id),
@@ -60,20 +61,15 @@ final class IndexerReader {
                 environment(id),
                 groups,
                 values.of(id, Schema.WHEN_BUSY, whenBusy),
-                schedule(id),
+                values.of(id, Schema.SCHEDULE, schedule).map(expression -> new Schedule(expression, jobZone)),
                 values.of(id, Schema.WHEN_BEHIND, whenBehind),
-                new JobPolicyReader(values).read(id, policy));
+                new JobPolicyReader(values).read(id, policy, jobZone));
     }
 
     private Map<String, String> environment(String id) {
         Map<String, String> merged = new LinkedHashMap<>(environment);
         merged.putAll(values.of(id, Schema.ENVIRONMENT, Map.of()));
         return merged;
-    }
-
-    private Optional<Schedule> schedule(String id) {
-        ZoneId ofIndexer = values.of(id, Schema.SCHEDULE_ZONE, zone);
-        return values.of(id, Schema.SCHEDULE, schedule).map(expression -> new Schedule(expression, ofIndexer));
     }
 
     /**

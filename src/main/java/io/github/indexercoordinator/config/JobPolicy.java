@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
  * @param ping the URL of an external monitor, or {@link Secret#NONE}
  * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
+ * @param expectSchedule when something else triggers the job; it replaces {@code expectEvery}
  */
 public record JobPolicy(
         Duration waitForChildren,
@@ -24,7 +25,8 @@ public record JobPolicy(
         NodeSelector nodes,
         Optional<Duration> expectEvery,
         Secret ping,
-        Optional<Duration> hungAfter) {
+        Optional<Duration> hungAfter,
+        Optional<Schedule> expectSchedule) {
     /** The policy of a job that sets none of these keys. */
     public static final JobPolicy DEFAULT = new JobPolicy(
             Duration.ofSeconds(5),
@@ -36,7 +38,7 @@ public record JobPolicy(
             Optional.empty(),
             Secret.NONE);
 
-    /** A policy with the automatic {@code hungAfter}. */
+    /** A policy with the automatic {@code hungAfter} and no {@code expectSchedule}. */
     public JobPolicy(
             Duration waitForChildren,
             OnInterrupt onInterrupt,
@@ -46,6 +48,16 @@ public record JobPolicy(
             NodeSelector nodes,
             Optional<Duration> expectEvery,
             Secret ping) {
-        this(waitForChildren, onInterrupt, retries, catchUp, after, nodes, expectEvery, ping, Optional.empty());
+        this(
+                waitForChildren,
+                onInterrupt,
+                retries,
+                catchUp,
+                after,
+                nodes,
+                expectEvery,
+                ping,
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -21,11 +21,7 @@ public record NodeSelector(List<String> patterns) {
 
     /** Whether the named node may run the job. Letter case is ignored, as in host names. */
     public boolean matches(String node) {
-        return patterns.isEmpty() || patterns.stream().anyMatch(glob -> node.matches(toRegex(glob)));
-    }
-
-    private static String toRegex(String glob) {
-        return "(?i)" + glob.replace(".", "\\.").replace('?', '.').replaceAll("\\*+", ".*");
+        return patterns.isEmpty() || patterns.stream().anyMatch(glob -> Glob.matches(glob, node));
     }
 
     @Override

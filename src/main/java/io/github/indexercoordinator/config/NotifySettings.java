@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -19,13 +20,48 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
     }
 
     /** A destination for notifications. */
-    public sealed interface Target {}
+    public sealed interface Target {
+        /** Which problems it receives. */
+        default Filter filter() {
+            return Filter.ALL;
+        }
+    }
+
+    /**
+     * Selects the problems of a target.
+     *
+     * @param jobs names or globs; if there are any, only the problems of these jobs are sent
+     */
+    public record Filter(List<String> jobs, boolean onlyCritical) {
+        public static final Filter ALL = new Filter(List.of(), false);
+
+        public Filter {
+            jobs = List.copyOf(jobs);
+        }
+
+        /** Whether {@link #jobs} selects this job. */
+        public boolean selects(String job) {
+            return jobs.isEmpty() || jobs.stream().anyMatch(glob -> Glob.matches(glob, job));
+        }
+    }
 
     /** An HTTP endpoint that receives each notification as JSON. */
-    public record Webhook(Secret url) implements Target {}
+    public record Webhook(Secret url, Map<String, Secret> headers, Filter filter) implements Target {
+        public Webhook {
+            headers = Map.copyOf(headers);
+        }
+
+        public Webhook(Secret url) {
+            this(url, Map.of(), Filter.ALL);
+        }
+    }
 
     /** A Slack incoming webhook. */
-    public record Slack(Secret url) implements Target {}
+    public record Slack(Secret url, Filter filter) implements Target {
+        public Slack(Secret url) {
+            this(url, Filter.ALL);
+        }
+    }
 
     /**
      * Mail sent through the server at {@code smtp[s]://[user:password@]host[:port]}.
@@ -33,12 +69,16 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
      * @param ca a PEM file with the only certificates to trust; empty for those of the system and the JVM
      * @param helo the name with which the node greets the server; empty for the host's name
      */
-    public record Mail(Secret uri, String from, List<String> to, MailTls tls, String ca, String helo)
+    public record Mail(Secret uri, String from, List<String> to, MailTls tls, String ca, String helo, Filter filter)
             implements Target {
         private static final Set<String> LOCAL_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "[::1]");
 
         public Mail(Secret uri, String from, List<String> to) {
             this(uri, from, to, MailTls.AUTO, "", "");
+        }
+
+        public Mail(Secret uri, String from, List<String> to, MailTls tls, String ca, String helo) {
+            this(uri, from, to, tls, ca, helo, Filter.ALL);
         }
 
         public ServerUri server() {
@@ -70,5 +110,9 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
     }
 
     /** A program that receives the webhook's JSON on standard input. */
-    public record Command(List<String> arguments) implements Target {}
+    public record Command(List<String> arguments, Filter filter) implements Target {
+        public Command(List<String> arguments) {
+            this(arguments, Filter.ALL);
+        }
+    }
 }

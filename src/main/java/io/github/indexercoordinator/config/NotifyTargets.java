@@ -3,14 +3,26 @@ package io.github.indexercoordinator.config;
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import java.net.URL;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
 /** Reads {@code notify.targets}. Errors never quote a URL, because these URLs are credentials. */
 final class NotifyTargets {
     private static final String KINDS =
-            "each target must have exactly one of the keys webhook, slack, mail and command";
+            "each target must have exactly one of the keys webhook, slack, mail and command;"
+                    + " the only other keys are jobs, severity and, for a webhook, headers";
+    private static final Set<String> OPTIONS = Set.of("jobs", "severity", "headers");
+    private static final ValueType<List<String>> JOBS = Types.listOf(
+                    Types.text("[A-Za-z0-9._*?-]{1,64}", "be a job name, or a glob with * and ? such as erp_*"))
+            .where(list -> !list.isEmpty(), "name a job");
+    private static final ValueType<String> SEVERITY = Types.text("warning|critical", "be warning or critical");
+    private static final ValueType<String> HEADER_VALUE = Types.secret()
+            .where(value -> value.matches("[!-~]([ -~]*[!-~])?"), "be one line of printable ASCII characters");
+    private static final Set<String> FIXED_HEADERS =
+            Set.of("host", "content-length", "transfer-encoding", "connection");
     private static final String ADDRESS = "[^\\s\\p{Cntrl}<>@,]+@[\\p{L}\\w.-]+";
     private static final ValueType<String> MAILBOX =
             Types.text(ADDRESS + "|[^\\p{Cntrl}<>]*<" + ADDRESS + ">", "be an email address such as ops@example.com");
@@ -36,7 +48,18 @@ final class NotifyTargets {
 
     private static NotifySettings.Mail resolved(NotifySettings.Mail mail, NamedFiles files) {
         String ca = files.path(Schema.NOTIFY_TARGETS, mail.ca());
-        return new NotifySettings.Mail(mail.uri(), mail.from(), mail.to(), mail.tls(), ca, mail.helo());
+        return new NotifySettings.Mail(mail.uri(), mail.from(), mail.to(), mail.tls(), ca, mail.helo(), mail.filter());
+    }
+
+    /** A misspelled name would keep a job's problems from their target. */
+    static void warnOfUnknownJobs(Values values, Set<String> jobs) {
+        values.get(Schema.NOTIFY_TARGETS).stream()
+                .flatMap(target -> target.filter().jobs().stream())
+                .filter(glob -> jobs.stream().noneMatch(job -> Glob.matches(glob, job)))
+                .distinct()
+                .forEach(glob -> values.warn(
+                        Schema.NOTIFY_TARGETS.path(),
+                        "jobs: " + Types.quote(glob) + " matches no job; correct or remove it"));
     }
 
     private static List<NotifySettings.Target> read(Given given) throws UnfitException {
@@ -51,20 +74,52 @@ final class NotifyTargets {
     }
 
     private static NotifySettings.Target target(Given given) throws UnfitException {
-        if (!(given instanceof Given.Mapping target) || target.entries().size() != 1) {
+        if (!(given instanceof Given.Mapping target)) {
             throw new UnfitException(given.place(), KINDS);
         }
-        String kind = target.entries().keySet().iterator().next();
+        List<String> kinds = target.entries().keySet().stream()
+                .filter(key -> !OPTIONS.contains(key))
+                .toList();
+        String kind = kinds.size() == 1 ? kinds.get(0) : "";
+        if (target.entries().containsKey("headers") && !kind.equals("webhook")) {
+            throw new UnfitException(given.place(), KINDS);
+        }
+        NotifySettings.Filter filter = new NotifySettings.Filter(
+                optionalField(target, "jobs", JOBS, List.of()),
+                optionalField(target, "severity", SEVERITY, "").equals("critical"));
         return switch (kind) {
-            case "webhook" -> new NotifySettings.Webhook(new Secret(field(target, kind, URL::read)));
-            case "slack" -> new NotifySettings.Slack(new Secret(field(target, kind, URL::read)));
-            case "mail" -> field(target, kind, NotifyTargets::mail);
-            case "command" -> new NotifySettings.Command(field(target, kind, CommandTypes.command()::read));
+            case "webhook" ->
+                new NotifySettings.Webhook(
+                        new Secret(field(target, kind, URL::read)),
+                        target.entries().containsKey("headers")
+                                ? field(target, "headers", NotifyTargets::headers)
+                                : Map.of(),
+                        filter);
+            case "slack" -> new NotifySettings.Slack(new Secret(field(target, kind, URL::read)), filter);
+            case "mail" -> field(target, kind, mail -> mail(mail, filter));
+            case "command" -> new NotifySettings.Command(field(target, kind, CommandTypes.command()::read), filter);
             default -> throw new UnfitException(given.place(), KINDS);
         };
     }
 
-    private static NotifySettings.Mail mail(Given given) throws UnfitException {
+    private static Map<String, Secret> headers(Given given) throws UnfitException {
+        if (!(given instanceof Given.Mapping map)) {
+            throw new UnfitException("must be a map such as { Authorization: \"Bearer …\" }");
+        }
+        Map<String, Secret> headers = new HashMap<>();
+        for (String name : map.entries().keySet()) {
+            if (!name.matches("[a-z0-9_-]+")) {
+                throw new UnfitException("a name may contain only letters, digits, '-' and '_'; write { Name: value }");
+            }
+            if (FIXED_HEADERS.contains(name)) {
+                throw new UnfitException(name + " is set by the node; remove it");
+            }
+            headers.put(name, new Secret(field(map, name, HEADER_VALUE::read)));
+        }
+        return headers;
+    }
+
+    private static NotifySettings.Mail mail(Given given, NotifySettings.Filter filter) throws UnfitException {
         if (!(given instanceof Given.Mapping mail)
                 || !mail.entries().keySet().containsAll(REQUIRED_MAIL_KEYS)
                 || !MAIL_KEYS.containsAll(mail.entries().keySet())) {
@@ -77,7 +132,8 @@ final class NotifyTargets {
                 field(mail, "to", recipients::read),
                 optionalField(mail, "tls", Types.choice(MailTls.class), MailTls.AUTO),
                 optionalField(mail, "ca", Types.text(), ""),
-                optionalField(mail, "helo", HELO, ""));
+                optionalField(mail, "helo", HELO, ""),
+                filter);
         if (target.implicitTls() && target.tls() == MailTls.NONE) {
             throw new UnfitException("tls: none contradicts smtps://; write smtp://");
         }

@@ -24,6 +24,7 @@ public enum Purpose {
             case TRIGGER -> CLIENT.needs(key) && !key.equals(Schema.MYSQL_PASSWORD);
             case NOTIFY ->
                 key.path().startsWith("notify.")
+                        || key.equals(Schema.HTTP_PUBLIC_URL)
                         || (CLIENT.needs(key) && !key.name().equals("password"));
         };
     }

@@ -18,6 +18,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
     private static final List<String> RELOADABLE_SECTIONS = List.of("indexers.", "defaults.", "notify.");
     private static final List<Key<?>> RELOADABLE_KEYS = List.of(
             Schema.MAX_RUNS,
+            Schema.MIN_NODES,
             Schema.LOCK_TTL,
             Schema.LOCK_HEARTBEAT,
             Schema.LOCK_MIN_INTERVAL,
@@ -105,6 +106,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                 loaded.warnings(),
                 loaded.maxRuns(),
                 loaded.notifications(),
-                settings);
+                settings,
+                loaded.minNodes());
     }
 }

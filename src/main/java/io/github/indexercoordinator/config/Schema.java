@@ -48,6 +48,7 @@ final class Schema {
             own("node", text("[A-Za-z0-9._-]{0,63}", "be at most 63 letters, digits, '.', '_' or '-'"), "");
     static final Key<String> NAMESPACE = shared("namespace", PART, "");
     static final Key<Integer> MAX_RUNS = own("maxRuns", wholeNumber(0, 100_000), 0);
+    static final Key<Integer> MIN_NODES = own("minNodes", wholeNumber(0, 100_000), 0);
 
     static final Key<RedisSettings.Topology> REDIS_TOPOLOGY =
             shared("redis.topology", choice(RedisSettings.Topology.class), RedisSettings.Topology.STANDALONE);
@@ -157,6 +158,8 @@ final class Schema {
     static final Key<List<String>> DEFAULT_AFTER = sharedIfSet("defaults.after", groups(INDEXER_ID), List.of());
     static final Key<List<String>> DEFAULT_NODES = sharedIfSet("defaults.nodes", Types.listOf(NODE_GLOB), List.of());
     static final Key<Duration> DEFAULT_EXPECT_EVERY = sharedIfSet("defaults.expectEvery", duration(), Duration.ZERO);
+    static final Key<Optional<CronExpression>> DEFAULT_EXPECT_SCHEDULE =
+            sharedIfSet("defaults.expectSchedule", CronExpression.type(), Optional.empty());
     static final Key<Optional<Duration>> DEFAULT_HUNG_AFTER =
             sharedIfSet("defaults.hungAfter", Types.durationOrAutomatic(), Optional.empty());
     static final Key<String> DEFAULT_PING = own("defaults.ping", Types.httpUrl(secret()), "");
@@ -180,6 +183,7 @@ final class Schema {
     static final Key<List<String>> AFTER = perIndexer(DEFAULT_AFTER);
     static final Key<List<String>> NODES = perIndexer(DEFAULT_NODES);
     static final Key<Duration> EXPECT_EVERY = perIndexer(DEFAULT_EXPECT_EVERY);
+    static final Key<Optional<CronExpression>> EXPECT_SCHEDULE = perIndexer(DEFAULT_EXPECT_SCHEDULE);
     static final Key<Optional<Duration>> HUNG_AFTER = perIndexer(DEFAULT_HUNG_AFTER);
     static final Key<String> PING = perIndexer(DEFAULT_PING);
     static final Key<List<String>> GROUP = shared(ANY_INDEXER + ".group", groups(INDEXER_ID), List.of());

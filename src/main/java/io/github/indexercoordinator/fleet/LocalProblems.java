@@ -38,8 +38,6 @@ public final class LocalProblems {
     }
 
     private List<Problem> redact(List<Problem> problems) {
-        return problems.stream()
-                .map(problem -> problem.withSummary(redactor.redact(problem.summary())))
-                .toList();
+        return problems.stream().map(problem -> problem.redacted(redactor)).toList();
     }
 }

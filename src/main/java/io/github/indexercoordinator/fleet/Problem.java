@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet;
 
+import io.github.indexercoordinator.config.Redactor;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Locale;
@@ -26,7 +27,19 @@ public record Problem(
         String remedy,
         String output,
         int failures,
-        boolean quiet) {
+        boolean quiet,
+        Notes notes) {
+
+    /**
+     * What only some problems have.
+     *
+     * @param expiresAt when it stops being listed although nothing has shown that it is over
+     * @param runId the failed run that it is about, or empty
+     */
+    public record Notes(Optional<Silence> silence, Optional<Instant> expiresAt, String runId) {
+        static final Notes NONE = new Notes(Optional.empty(), Optional.empty(), "");
+    }
+
     /** How urgent a problem is, in ascending order. */
     public enum Severity {
         WARNING,
@@ -43,7 +56,7 @@ public record Problem(
 
     /** A problem without a start time or output. */
     public Problem(String kind, Severity severity, String subject, String summary, String remedy) {
-        this(kind, severity, subject, Optional.empty(), summary, remedy, "", 0, false);
+        this(kind, severity, subject, Optional.empty(), summary, remedy, "", 0, false, Notes.NONE);
     }
 
     public static Problem warning(String kind, String subject, String summary, String remedy) {
@@ -59,23 +72,59 @@ public record Problem(
     }
 
     public Problem withSince(Instant start) {
-        return new Problem(kind, severity, subject, Optional.of(start), summary, remedy, output, failures, quiet);
+        return new Problem(
+                kind, severity, subject, Optional.of(start), summary, remedy, output, failures, quiet, notes);
     }
 
-    Problem withSummary(String text) {
-        return new Problem(kind, severity, subject, since, text, remedy, output, failures, quiet);
+    public Problem withSummary(String text) {
+        return new Problem(kind, severity, subject, since, text, remedy, output, failures, quiet, notes);
+    }
+
+    Problem redacted(Redactor redactor) {
+        return new Problem(
+                kind,
+                severity,
+                subject,
+                since,
+                redactor.redact(summary),
+                remedy,
+                redactor.redact(output),
+                failures,
+                quiet,
+                notes);
     }
 
     public Problem withOutput(String line) {
-        return new Problem(kind, severity, subject, since, summary, remedy, line, failures, quiet);
+        return new Problem(kind, severity, subject, since, summary, remedy, line, failures, quiet, notes);
     }
 
     public Problem withFailures(int count) {
-        return new Problem(kind, severity, subject, since, summary, remedy, output, count, quiet);
+        return new Problem(kind, severity, subject, since, summary, remedy, output, count, quiet, notes);
     }
 
     public Problem withQuiet(boolean displayOnly) {
-        return new Problem(kind, severity, subject, since, summary, remedy, output, failures, displayOnly);
+        return new Problem(kind, severity, subject, since, summary, remedy, output, failures, displayOnly, notes);
+    }
+
+    public Problem withSilence(Silence silence) {
+        return with(new Notes(Optional.of(silence), notes.expiresAt, notes.runId));
+    }
+
+    public Problem withExpiry(Instant time) {
+        return with(new Notes(notes.silence, Optional.of(time), notes.runId));
+    }
+
+    public Problem withRun(String runId) {
+        return with(new Notes(notes.silence, notes.expiresAt, runId));
+    }
+
+    private Problem with(Notes changed) {
+        return new Problem(kind, severity, subject, since, summary, remedy, output, failures, quiet, changed);
+    }
+
+    /** Whether an operator has muted it. It is still displayed, but is not notified and does not count in checks. */
+    public boolean isSilenced() {
+        return notes.silence.isPresent();
     }
 
     /** The public JSON form, including the job output. */
@@ -89,7 +138,10 @@ public record Problem(
                 .put("remedy", remedy)
                 .put("output", output.isEmpty() ? null : output)
                 .put("failures", failures)
-                .put("quiet", quiet);
+                .put("quiet", quiet)
+                .put("runId", notes.runId.isEmpty() ? null : notes.runId)
+                .put("expiresAt", notes.expiresAt.map(Instant::toString).orElse(null))
+                .mergeIn(Silence.toJson(notes.silence));
     }
 
     /** Reads the form of {@link #toJson()}; empty if it is malformed. An unknown severity counts as a warning. */
@@ -107,6 +159,7 @@ public record Problem(
                 fields.text("remedy"),
                 fields.text("output"),
                 (int) fields.number("failures"),
-                fields.flag("quiet")));
+                fields.flag("quiet"),
+                new Notes(Silence.fromJson(json), fields.instant("expiresAt"), fields.text("runId"))));
     }
 }

@@ -70,12 +70,16 @@ public final class EventRoutes implements HttpRoutes {
     }
 
     private void get(RoutingContext request) {
-        @Nullable String seen = request.request().getHeader("Last-Event-ID");
+        // A new EventSource cannot set the header. When it reconnects, the header is newer than its URL.
+        @Nullable
+        String seen = Optional.ofNullable(request.request().getHeader("Last-Event-ID"))
+                .or(() -> Parameters.text(request, "lastEventId"))
+                .orElse(null);
         Optional<EventId> after = Optional.ofNullable(seen).flatMap(EventId::read);
         if (seen != null && after.isEmpty()) {
             throw new HttpException(
                     400,
-                    "Last-Event-ID must be the id of an event, such as 1790000000000-0, not \"%s\"."
+                    "Last-Event-ID or lastEventId must be the id of an event, such as 1790000000000-0, not \"%s\"."
                             .formatted(PrintableText.excerpt(seen)));
         }
         if (stopping) {

@@ -41,7 +41,8 @@ public final class FleetMetrics {
     private void register(String kind) {
         if (kinds.add(kind)) {
             Gauge.builder("indexer.problems", () -> count(kind))
-                    .description("Open problems in the fleet, as listed by the status command")
+                    .description(
+                            "Open problems in the fleet, as listed by the status command, unless they are silenced")
                     .tag("kind", kind)
                     .register(registry);
         }
@@ -53,7 +54,7 @@ public final class FleetMetrics {
 
     private static double count(HealthReport report, String kind) {
         long open = report.problems().stream()
-                .filter(problem -> problem.kind().equals(kind))
+                .filter(problem -> problem.kind().equals(kind) && !problem.isSilenced())
                 .count();
         boolean unknown = report.isUnknownKind(kind) || report.quorumLost();
         return open == 0 && unknown ? Double.NaN : open;

@@ -19,6 +19,7 @@ import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.metrics.RunTraces;
+import io.github.indexercoordinator.notify.FailedRuns;
 import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.github.indexercoordinator.store.LedgerInvalidator;
@@ -54,6 +55,7 @@ final class EventRouter implements EventPublisher {
             NodeMetrics metrics,
             RunTraces traces,
             PingVerticle pings,
+            FailedRuns failedRuns,
             FleetMonitor monitor) {}
 
     EventRouter(
@@ -84,6 +86,7 @@ final class EventRouter implements EventPublisher {
         all.add(subscribers.metrics());
         all.add(subscribers.traces());
         all.add(subscribers.pings());
+        all.add(subscribers.failedRuns());
         all.add(subscribers.monitor());
         Configuration.HistorySettings retention = live.current().history();
         for (RedisLink link : redis.all()) {

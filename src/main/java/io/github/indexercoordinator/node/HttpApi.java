@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.fleet.Silences;
 import io.github.indexercoordinator.http.CancelRoutes;
 import io.github.indexercoordinator.http.ContentionRoutes;
 import io.github.indexercoordinator.http.DashboardRoutes;
@@ -21,6 +22,7 @@ import io.github.indexercoordinator.http.OverviewRoutes;
 import io.github.indexercoordinator.http.PauseRoutes;
 import io.github.indexercoordinator.http.RunRoutes;
 import io.github.indexercoordinator.http.SettingsJson;
+import io.github.indexercoordinator.http.SilenceRoutes;
 import io.github.indexercoordinator.http.StatusRoutes;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.metrics.NodeRegistry;
@@ -68,6 +70,7 @@ final class HttpApi {
                         new IndexerRoutes(configuration.node(), jobs, locks, vertx.eventBus(), jobSettings),
                         new StatusRoutes(node.fleet.monitor(), node.magento::backlog, live.redactor()),
                         new PauseRoutes(jobs, locks),
+                        new SilenceRoutes(new Silences(node.stores.records()), node.fleet.monitor()),
                         new LockRoutes(jobs, locks, revoker, node.events),
                         new CancelRoutes(jobs, new Canceller(locks, revoker), node.events),
                         new HistoryRoutes(history.events(), wallClock),

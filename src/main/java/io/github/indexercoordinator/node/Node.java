@@ -13,6 +13,7 @@ import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.metrics.RunTraces;
+import io.github.indexercoordinator.notify.FailedRuns;
 import io.github.indexercoordinator.notify.NotifyVerticle;
 import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.JobPeers;
@@ -55,6 +56,7 @@ final class Node implements StoreHealth.Listener {
     private final HostResources host;
     private final NodeMetrics metrics;
     private final PingVerticle pings;
+    private final FailedRuns failedRuns;
     /** The stores connect on their own threads, and may report a change before the constructor has finished. */
     private final Promise<Void> constructed = Promise.promise();
 
@@ -81,7 +83,8 @@ final class Node implements StoreHealth.Listener {
         Supplier<TriggerRouter> routers =
                 () -> new TriggerRouter(vertx.eventBus(), DECISION_TIMEOUT, metrics.and(traces));
         followUps = new FollowUpVerticle(live, stores.ledgers(), stores.operations(), routers.get(), host.wallClock());
-        pings = new PingVerticle(live);
+        pings = new PingVerticle(live, stores.operations());
+        failedRuns = new FailedRuns(live, stores.records(), history.outputs()::of);
         events = new EventRouter(
                 vertx,
                 live,
@@ -94,6 +97,7 @@ final class Node implements StoreHealth.Listener {
                         metrics,
                         traces,
                         pings,
+                        failedRuns,
                         fleet.monitor()));
         triggers = new TriggerSources(live, routers, events, json, host.wallClock());
         readiness = new NodeReadiness(stores, triggers.subscriptions());
@@ -139,8 +143,7 @@ final class Node implements StoreHealth.Listener {
 
     List<Deployable> notifiers() {
         return List.of(
-                pings,
-                new NotifyVerticle(live, fleet.monitor(), fleet.localProblems(), stores.records(), host.wallClock()));
+                pings, new NotifyVerticle(live, fleet.monitor(), fleet.localProblems(), failedRuns, host.wallClock()));
     }
 
     List<Deployable> triggerSources() {

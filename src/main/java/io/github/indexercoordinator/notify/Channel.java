@@ -6,10 +6,13 @@ import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.link.CauseText;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The connection to one notification target.
@@ -17,22 +20,27 @@ import java.util.function.Function;
  * @param id the same on every node that has this target; reveals no secret
  * @param name identifies the target in messages; reveals no secret
  * @param smallestBatch the number of simultaneous problems from which they share one message
- * @param transport completes within {@link #TIMEOUT}, successfully only if the target accepted the message
+ * @param transport completes within {@link #TIMEOUT}, successfully only if the target accepted the message. The result
+ *     names the recipients that it rejected, if any.
  */
-record Channel(String id, String name, int smallestBatch, Function<Notification, Future<Void>> transport) {
+record Channel(String id, String name, int smallestBatch, Function<Notification, Future<Optional<String>>> transport) {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /** Programs track problems one by one, so they receive a batch only for a real burst. */
     private static final int PROGRAM_BATCH = 5;
 
-    static Channel to(NotifySettings.Target target, Vertx vertx) {
+    /** @param mask hides the known secrets in a target's reply */
+    static Channel to(
+            NotifySettings.Target target, Vertx vertx, Supplier<MessageText> text, UnaryOperator<String> mask) {
+        HttpPost http = new HttpPost(vertx, new Proxies(System.getenv()), mask);
         if (target instanceof NotifySettings.Webhook webhook) {
             String url = webhook.url().value();
             return new Channel(
                     idOf("webhook " + url),
                     "webhook " + Redactor.webhook(url),
                     PROGRAM_BATCH,
-                    message -> HttpPost.send(vertx, url, message.toJson()));
+                    message -> http.send(url, webhook.headers(), text.get().forProgram(message))
+                            .map(Optional.empty()));
         }
         if (target instanceof NotifySettings.Slack slack) {
             String url = slack.url().value();
@@ -40,34 +48,44 @@ record Channel(String id, String name, int smallestBatch, Function<Notification,
                     idOf("slack " + url),
                     "slack " + Redactor.webhook(url),
                     1,
-                    message -> HttpPost.send(vertx, url, slackPayload(message)));
+                    message -> http.send(url, Map.of(), text.get().forSlack(message))
+                            .map(Optional.empty()));
         }
         if (target instanceof NotifySettings.Mail mail) {
             // Nodes may use their own relay and sender address for the same recipients.
             String name = "mail to " + String.join(", ", mail.to());
-            return new Channel(idOf(name), name, 1, new MailTransport(vertx, mail)::send);
+            return new Channel(
+                    idOf(name),
+                    name,
+                    1,
+                    message -> new MailTransport(vertx, mail)
+                            .send(message.title(), text.get().forMail(message)));
         }
         List<String> command = ((NotifySettings.Command) target).arguments();
         return new Channel(
                 idOf("command " + command),
                 "command " + Redactor.excerpt(command.get(0)),
                 PROGRAM_BATCH,
-                new CommandTransport(vertx, command)::send);
+                message -> new CommandTransport(vertx, command, mask)
+                        .send(text.get().forProgram(message))
+                        .map(Optional.empty()));
     }
 
-    /** Never throws. A failure's message is one line for the operator. */
-    Future<Void> send(Notification message) {
-        return Future.succeededFuture(message).compose(transport).recover(cause -> Future.failedFuture(explain(cause)));
+    /** The channel of a second or later target with the same address, such as one with a different filter. */
+    Channel repeated(int earlier) {
+        return earlier == 0 ? this : new Channel(idOf(id + earlier), name, smallestBatch, transport);
+    }
+
+    /** Never throws. Fails with a {@link DeliveryException}. */
+    Future<Optional<String>> send(Notification message) {
+        return Future.succeededFuture(message)
+                .compose(transport)
+                .recover(cause -> Future.failedFuture(
+                        new DeliveryException(explain(cause), DeliveryException.retryAfterOf(cause))));
     }
 
     static String explain(Throwable cause) {
         return CauseText.printable(CauseText.words(CauseText.rootOf(cause)));
-    }
-
-    /** Slack reads angle brackets as links and mentions even where formatting is off. */
-    private static JsonObject slackPayload(Notification message) {
-        String text = message.text().replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
-        return JsonObject.of("text", text, "mrkdwn", false, "unfurl_links", false, "unfurl_media", false);
     }
 
     private static String idOf(String address) {

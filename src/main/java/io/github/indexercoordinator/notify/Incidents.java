@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /** Compares successive health reports and yields the messages that one target should receive. Not thread-safe. */
 final class Incidents {
@@ -21,58 +20,75 @@ final class Incidents {
         return List.copyOf(byKey.values());
     }
 
+    /** Adds the stored incidents. One in memory stays if it is newer, because the store may have lost data. */
     void restore(Collection<Incident> stored) {
-        stored.forEach(incident -> byKey.put(incident.problem().key(), incident));
+        stored.forEach(incident -> byKey.merge(
+                incident.problem().key(),
+                incident,
+                (known, read) ->
+                        known.progress().phaseAt().isAfter(read.progress().phaseAt()) ? known : read));
     }
 
     void clear() {
         byKey.clear();
     }
 
-    /** Opens the problems that qualify, and clears the incidents that the report proves to be over. */
-    void observe(HealthReport report, Predicate<Problem> qualifies, Instant now) {
-        byKey.replaceAll((key, incident) -> report.isResolved(key) ? incident.cleared(now) : incident.uncertain(now));
+    /** Opens the problems that the target wants, and clears the incidents that the report proves to be over. */
+    void observe(HealthReport report, Predicate<Problem> wanted, Instant now) {
+        byKey.forEach((key, incident) -> {
+            if (report.isResolved(key)) {
+                incident.cleared(report.resolutions().apply(incident.problem()), now);
+            } else {
+                incident.uncertain();
+            }
+        });
         byKey.values().removeIf(incident -> incident.isObsolete(now));
         for (Problem event : report.occurrences()) {
             Incident known = byKey.get(event.key());
-            if (qualifies.test(event) && (known == null || known.isOlderThan(event))) {
+            if (wanted.test(event) && !event.isSilenced() && (known == null || known.isOlderThan(event))) {
                 byKey.put(event.key(), Incident.occurred(event, now));
             }
         }
-        for (Problem problem : report.problems()) {
-            if (!problem.quiet() && qualifies.test(problem)) {
-                byKey.compute(
-                        problem.key(),
-                        (key, known) -> known == null ? Incident.detected(problem, now) : known.present(problem, now));
+        report.problems().stream().filter(problem -> !problem.quiet()).forEach(problem -> {
+            Incident known = byKey.get(problem.key());
+            if (known != null) {
+                known.present(problem, wanted.test(problem), now);
+            } else if (wanted.test(problem) && !problem.isSilenced()) {
+                byKey.put(problem.key(), Incident.detected(problem, now));
             }
-        }
+        });
     }
 
     /** The problems for which this message is due, together with those for which it is about to be. */
-    List<Problem> due(Notification.Status status, Instant now, Duration remind) {
+    List<Notification.Item> due(Notification.Status status, Instant now, Duration remind) {
         return dueAt(status, now, remind).isEmpty()
                 ? List.of()
                 : dueAt(status, now.plus(Incident.BATCH_WINDOW), remind);
     }
 
-    private List<Problem> dueAt(Notification.Status status, Instant time, Duration remind) {
+    private List<Notification.Item> dueAt(Notification.Status status, Instant time, Duration remind) {
         return byKey.values().stream()
                 .filter(incident -> incident.due(time, remind).equals(Optional.of(status)))
-                .map(Incident::problem)
-                .sorted(Comparator.comparing(Problem::severity).reversed())
+                .sorted(Comparator.comparing(
+                                (Incident incident) -> incident.problem().severity())
+                        .reversed())
+                .map(incident -> new Notification.Item(
+                        incident.problem(),
+                        incident.resolution().filter(end -> status == Notification.Status.RESOLVED),
+                        Optional.empty()))
                 .toList();
     }
 
     void delivered(Notification message, Instant now) {
-        update(message, incident -> incident.delivered(message.status(), now));
+        message.problems()
+                .forEach(sent -> find(sent).ifPresent(incident -> incident.delivered(message.status(), sent, now)));
     }
 
     void undelivered(Notification message, Instant now) {
-        update(message, incident -> incident.undelivered(message.status(), now));
+        message.problems().forEach(sent -> find(sent).ifPresent(incident -> incident.undelivered(now)));
     }
 
-    private void update(Notification message, UnaryOperator<Incident> change) {
-        message.problems()
-                .forEach(problem -> byKey.computeIfPresent(problem.key(), (key, known) -> change.apply(known)));
+    private Optional<Incident> find(Problem problem) {
+        return Optional.ofNullable(byKey.get(problem.key()));
     }
 }

@@ -2,23 +2,17 @@ package io.github.indexercoordinator.notify;
 
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.fleet.Problem;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import io.github.indexercoordinator.fleet.rules.Resolution;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /**
- * One message about one or more problems that changed in the same way.
+ * One message about one or more problems that changed in the same way. {@link MessageText} renders it.
  *
- * @param problems at least one, the most severe first
- * @param node the sender
+ * @param items at least one, the most severe first
  */
-record Notification(Status status, List<Problem> problems, String node) {
-    private static final int MAX_DESCRIBED_PROBLEMS = 20;
-
+record Notification(Status status, List<Item> items) {
     enum Status {
         OPENED,
         REMINDER,
@@ -29,48 +23,36 @@ record Notification(Status status, List<Problem> problems, String node) {
         }
     }
 
+    /**
+     * One problem of a message.
+     *
+     * @param resolution present in a message with the status {@code RESOLVED}
+     * @param run the details of the failed run that the problem is about, if they are stored
+     */
+    record Item(Problem problem, Optional<Resolution> resolution, Optional<FailedRun> run) {}
+
+    static Notification opened(Problem problem) {
+        return new Notification(Status.OPENED, List.of(new Item(problem, Optional.empty(), Optional.empty())));
+    }
+
+    List<Problem> problems() {
+        return items.stream().map(Item::problem).toList();
+    }
+
     /** A single line without job output or control characters, safe for a mail header. */
     String title() {
-        Problem first = problems.get(0);
-        String others = problems.size() > 1 ? " and " + (problems.size() - 1) + " more" : "";
-        return PrintableText.escaped(
-                "[indexer-coordinator] %s: %s (%s)%s".formatted(status.label(), first.subject(), first.kind(), others));
-    }
-
-    /** The whole message as plain text. */
-    String text() {
-        List<String> paragraphs = new ArrayList<>(List.of(title()));
-        problems.stream().limit(MAX_DESCRIBED_PROBLEMS).map(this::describe).forEach(paragraphs::add);
-        if (problems.size() > MAX_DESCRIBED_PROBLEMS) {
-            paragraphs.add("%d more not shown. For the open problems, run: indexer-coordinator status"
-                    .formatted(problems.size() - MAX_DESCRIBED_PROBLEMS));
-        }
-        paragraphs.add("Sent by node " + node + ".");
-        return String.join("\n\n", paragraphs);
-    }
-
-    private String describe(Problem problem) {
-        if (status == Status.RESOLVED) {
-            return "Resolved: " + PrintableText.escaped(problem.summary());
-        }
-        List<String> lines = new ArrayList<>(List.of(problem.summary()));
-        problem.since().ifPresent(since -> lines.add("Since: " + since.truncatedTo(ChronoUnit.SECONDS)));
-        if (!problem.output().isEmpty()) {
-            lines.add("Output: " + problem.output());
-        }
-        lines.add("Next step: " + problem.remedy());
-        return lines.stream().map(PrintableText::escaped).collect(Collectors.joining("\n"));
-    }
-
-    /** The document that webhooks and commands receive. */
-    JsonObject toJson() {
-        return new JsonObject()
-                .put("status", status.label())
-                .put("problem", problems.get(0).toJson())
-                .put(
-                        "problems",
-                        new JsonArray(problems.stream().map(Problem::toJson).toList()))
-                .put("node", node)
-                .put("text", text());
+        Item first = items.get(0);
+        String how = first.resolution()
+                .filter(end -> end != Resolution.RECOVERED)
+                .map(end -> ", " + end.label())
+                .orElse("");
+        String others = items.size() > 1 ? " and " + (items.size() - 1) + " more" : "";
+        return PrintableText.escaped("[indexer-coordinator] %s: %s (%s%s)%s"
+                .formatted(
+                        status.label(),
+                        first.problem().subject(),
+                        first.problem().kind(),
+                        how,
+                        others));
     }
 }

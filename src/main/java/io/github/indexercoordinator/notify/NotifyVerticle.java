@@ -1,19 +1,23 @@
 package io.github.indexercoordinator.notify;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.monitor.HealthFeed;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
-import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -22,16 +26,17 @@ import org.slf4j.LoggerFactory;
 /** Feeds this node's health reports to the configured notification targets, and follows configuration reloads. */
 public final class NotifyVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(NotifyVerticle.class);
-    private static final String DELIVERY_PROBLEM = "notify-failed";
+
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
     private final LiveConfiguration configuration;
     private final HealthFeed health;
     private final LocalProblems localProblems;
-    private final SharedRecords records;
+    private final FailedRuns failedRuns;
     private final InstantSource clock;
     private final Map<NotifySettings.Target, TargetNotifier> notifiers = new ConcurrentHashMap<>();
+    private List<NotifySettings.Target> targets = List.of();
     private Runnable unsubscribe = () -> {};
     private long timer = -1;
     private boolean stopped;
@@ -40,18 +45,18 @@ public final class NotifyVerticle extends VerticleBase {
             LiveConfiguration configuration,
             HealthFeed health,
             LocalProblems localProblems,
-            SharedRecords records,
+            FailedRuns failedRuns,
             InstantSource clock) {
         this.configuration = configuration;
         this.health = health;
         this.localProblems = localProblems;
-        this.records = records;
+        this.failedRuns = failedRuns;
         this.clock = clock;
     }
 
     @Override
     public Future<?> start() {
-        localProblems.register(DELIVERY_PROBLEM, () -> Optional.of(deliveryProblems()));
+        localProblems.register(DeliveryFaults.PROBLEM, () -> Optional.of(deliveryProblems()));
         unsubscribe = health.subscribe(report -> context.runOnContext(now -> update(report)));
         health.latest().ifPresent(this::update);
         return Future.succeededFuture();
@@ -61,43 +66,57 @@ public final class NotifyVerticle extends VerticleBase {
         if (stopped) {
             return;
         }
-        NotifySettings settings = configuration.current().notifications();
-        reconcile(settings.targets());
+        Configuration current = configuration.current();
+        if (!current.notifications().targets().equals(targets)) {
+            reconcile(current.notifications().targets());
+        }
         vertx.cancelTimer(timer);
         if (!notifiers.isEmpty()) {
             timer = vertx.setTimer(TICK.toMillis(), due -> update(report));
-            notifiers.values().forEach(notifier -> notifier.update(report, settings));
+            notifiers.forEach((target, notifier) -> notifier.update(
+                    report,
+                    new Routing(target.filter(), current),
+                    current.notifications().remind()));
         }
     }
 
-    private void reconcile(List<NotifySettings.Target> targets) {
-        notifiers.forEach((target, notifier) -> {
-            if (!targets.contains(target)) {
-                notifiers.remove(target);
-                notifier.close().onFailure(cause -> LOG.debug("a removed target was not handed over", cause));
-            }
-        });
-        String node = configuration.current().node();
-        for (NotifySettings.Target target : targets) {
-            notifiers.computeIfAbsent(
-                    target, added -> new TargetNotifier(Channel.to(added, vertx), records, node, clock));
+    private void reconcile(List<NotifySettings.Target> changed) {
+        targets = changed;
+        notifiers
+                .values()
+                .forEach(notifier ->
+                        notifier.close().onFailure(cause -> LOG.debug("a target was not handed over", cause)));
+        notifiers.clear();
+        List<String> ids = new ArrayList<>();
+        for (NotifySettings.Target target : changed.stream().distinct().toList()) {
+            Channel channel = Channel.to(
+                    target, vertx, () -> MessageText.of(configuration.current()), configuration.redactor()::redact);
+            notifiers.put(
+                    target,
+                    new TargetNotifier(
+                            channel.repeated(Collections.frequency(ids, channel.id())),
+                            failedRuns.records(),
+                            failedRuns::addTo,
+                            configuration.current().node(),
+                            clock));
+            ids.add(channel.id());
         }
     }
 
-    /** Quiet, because a message about undeliverable messages would feed on itself. */
+    /** One problem for each subject, whatever the number of its faults. */
     private List<Problem> deliveryProblems() {
-        String node = configuration.current().node();
-        return notifiers.values().stream()
-                .flatMap(notifier -> notifier.deliveryError().stream())
-                .reduce((first, second) -> first + "; " + second)
-                .map(errors -> Problem.warning(
-                                DELIVERY_PROBLEM,
-                                node,
-                                "Node " + node + " could not deliver a notification (" + errors + ").",
-                                "On " + node + ", run: indexer-coordinator notify test")
-                        .withQuiet(true))
-                .stream()
-                .toList();
+        Map<String, Problem> bySubject = new TreeMap<>();
+        notifiers.values().stream()
+                .flatMap(notifier -> notifier.problems().stream())
+                .sorted(Comparator.comparing(Problem::quiet)
+                        .thenComparing(
+                                (Problem problem) -> problem.notes().expiresAt().isPresent())
+                        .thenComparing(Problem::summary))
+                .forEach(problem -> bySubject.merge(
+                        problem.subject(),
+                        problem,
+                        (first, further) -> first.withSummary(first.summary() + " " + further.summary())));
+        return List.copyOf(bySubject.values());
     }
 
     @Override

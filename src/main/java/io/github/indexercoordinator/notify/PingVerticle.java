@@ -9,14 +9,19 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.fleet.PingFailure;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,16 +29,22 @@ import org.slf4j.LoggerFactory;
 /** Calls a job's {@code ping} URL when this node starts a run, and again when the run has its final outcome. */
 public final class PingVerticle extends VerticleBase implements EventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(PingVerticle.class);
+    /** healthchecks.io answers an unknown check with status 200 and this text. */
+    private static final String UNKNOWN_CHECK = "(not found)";
+
     private static final int ATTEMPTS = 3;
     private static final int MAX_QUEUED_PER_JOB = 10;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
     private final LiveConfiguration configuration;
+    private final LockOperations locks;
     private final Map<String, JobPings> pingsByJob = new HashMap<>();
 
     /** Deploy it before it receives the first event of a run. */
-    public PingVerticle(LiveConfiguration configuration) {
+    public PingVerticle(LiveConfiguration configuration, LockOperations locks) {
+        this.locks = locks;
         this.configuration = configuration;
     }
 
@@ -95,19 +106,39 @@ public final class PingVerticle extends VerticleBase implements EventPublisher {
         }
 
         private Future<Void> send(String url, int attempt) {
-            JsonObject body = JsonObject.of(
-                    "indexer", job, "node", configuration.current().node());
-            return HttpPost.send(vertx, url, body).recover(cause -> {
-                if (attempt < ATTEMPTS) {
-                    return vertx.timer(RETRY_DELAY.toMillis()).compose(due -> send(url, attempt + 1));
+            return post(url).transform(result -> {
+                if (result.succeeded()) {
+                    return record(Optional.empty());
                 }
+                Duration wait = Collections.max(List.of(RETRY_DELAY, DeliveryException.retryAfterOf(result.cause())));
+                if (attempt < ATTEMPTS && wait.compareTo(MAX_RETRY_DELAY) <= 0) {
+                    return vertx.timer(wait.toMillis()).compose(due -> send(url, attempt + 1));
+                }
+                String error = Channel.explain(result.cause());
                 LOG.atWarn()
                         .addKeyValue("indexer", job)
                         .addKeyValue("target", Redactor.webhook(url))
-                        .addKeyValue("error", Channel.explain(cause))
+                        .addKeyValue("error", error)
                         .log("ping not delivered");
-                return Future.succeededFuture();
+                return record(Optional.of(error));
             });
+        }
+
+        private Future<Void> post(String url) {
+            JsonObject body = JsonObject.of(
+                    "indexer", job, "node", configuration.current().node());
+            return new HttpPost(vertx, new Proxies(System.getenv()), configuration.redactor()::redact)
+                    .send(url, Map.of(), body)
+                    .compose(reply -> reply.contains(UNKNOWN_CHECK)
+                            ? Future.failedFuture("the reply is " + reply)
+                            : Future.succeededFuture());
+        }
+
+        private Future<Void> record(Optional<String> error) {
+            return PingFailure.record(locks, job, configuration.current().node(), error)
+                    .onFailure(cause -> LOG.debug("the result of a ping was not stored", cause))
+                    .otherwiseEmpty()
+                    .mapEmpty();
         }
     }
 }

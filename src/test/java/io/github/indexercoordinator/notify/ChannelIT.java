@@ -3,20 +3,23 @@ package io.github.indexercoordinator.notify;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
 import jakarta.mail.internet.MimeMessage;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,16 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ChannelIT {
     private static final String OUTPUT = "Größe \"x\" <!channel> *b* $(id)\r\nBcc: x@example.com";
-    private static final Notification MESSAGE = new Notification(
-            Notification.Status.OPENED,
-            List.of(Problem.critical("failing", "feed\r\nBcc: y@example.com", "feed failed on web2.", "Run: logs feed")
-                    .withOutput(OUTPUT)),
-            "web1");
+    private static final Notification MESSAGE = Notification.opened(
+            Problem.critical("failing", "feed\r\nBcc: y@example.com", "feed failed on web2.", "Run: logs feed")
+                    .withOutput(OUTPUT));
+
+    private final Configuration configuration = Fleet.configuration("web1", "redis: { password: hunter2secret }");
 
     private final Vertx vertx = Vertx.vertx();
     private final NotificationSink sink = new NotificationSink();
 
-    ChannelIT() throws IOException {}
+    ChannelIT() throws Exception {}
 
     @AfterEach
     void close() {
@@ -59,7 +62,7 @@ final class ChannelIT {
         send(new NotifySettings.Slack(new Secret(sink.url("/slack"))));
 
         JsonObject body = sink.requests("/slack").get(0).body();
-        assertThat(body.getString("text")).contains("&lt;!channel&gt;").doesNotContain("<");
+        assertThat(body.getString("text")).contains("&lt;\u200b!channel&gt;").doesNotContain("<");
         assertThat(body.getBoolean("mrkdwn")).isFalse();
     }
 
@@ -81,7 +84,8 @@ final class ChannelIT {
         Path file = directory.resolve("received");
         send(new NotifySettings.Command(List.of("tee", file.toString())));
 
-        assertThat(Files.readString(file)).isEqualTo(MESSAGE.toJson().encode() + "\n");
+        assertThat(Files.readString(file))
+                .isEqualTo(MessageText.of(configuration).forProgram(MESSAGE).encode() + "\n");
     }
 
     @Test
@@ -101,7 +105,7 @@ final class ChannelIT {
                             new NotifySettings.Webhook(new Secret(sink.url("/silent"))),
                             mail("smtp://127.0.0.1:" + mute.getLocalPort()),
                             new NotifySettings.Command(List.of("sleep", "600")))
-                    .map(target -> TestDelivery.send(vertx, target, "web1"))
+                    .map(target -> TestDelivery.send(vertx, target, configuration))
                     .toList();
             for (Future<TestDelivery> delivery : deliveries) {
                 assertThat(delivery.await(40, TimeUnit.SECONDS).error()).isPresent();
@@ -109,14 +113,47 @@ final class ChannelIT {
         }
     }
 
+    @Test
+    void failingCommandShowsItsMaskedError() {
+        assertFailure(
+                new NotifySettings.Command(
+                        List.of("sh", "-c", "echo first >&2; echo login hunter2secret refused >&2; exit 1")),
+                "exit code 1: login *** refused");
+    }
+
+    @Test
+    void errorReplyIsQuotedWithoutTheRequestsSecrets() throws Exception {
+        HttpServer server = answer(vertx.createHttpServer()
+                .requestHandler(request -> request.response()
+                        .setStatusCode(429)
+                        .putHeader("Retry-After", "30")
+                        .end("<p>channel_is_archived\n" + request.uri() + " " + request.getHeader("X-Team") + "</p>"
+                                + "x".repeat(100_000)))
+                .listen(0, "127.0.0.1"));
+        NotifySettings.Webhook target = new NotifySettings.Webhook(
+                new Secret("http://127.0.0.1:" + server.actualPort() + "/s3cret?k=s3cret2"),
+                Map.of("x-team", new Secret("A s3cret3")),
+                NotifySettings.Filter.ALL);
+
+        Throwable failure = answer(Channel.to(target, vertx, () -> MessageText.of(configuration), text -> text)
+                .send(MESSAGE)
+                .transform(sent -> Future.succeededFuture(sent.cause())));
+
+        assertThat(failure.getMessage())
+                .startsWith("HTTP status 429: channel_is_archived /***?k=*** A *** xxx")
+                .hasSizeLessThan(200);
+        assertThat(DeliveryException.retryAfterOf(failure)).hasSeconds(30);
+    }
+
     private void assertFailure(NotifySettings.Target target, String error) {
-        assertThat(answer(TestDelivery.send(vertx, target, "web1")).toString())
+        assertThat(answer(TestDelivery.send(vertx, target, configuration)).toString())
                 .contains(error)
                 .doesNotContain("s3cret");
     }
 
     private void send(NotifySettings.Target target) {
-        answer(Channel.to(target, vertx).send(MESSAGE));
+        answer(Channel.to(target, vertx, () -> MessageText.of(configuration), text -> text)
+                .send(MESSAGE));
     }
 
     private static NotifySettings.Mail mail(String uri) {

@@ -3,9 +3,11 @@ package io.github.indexercoordinator.notify;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.testing.SelfSigned;
 import io.github.indexercoordinator.testing.SmtpServer;
 import io.github.indexercoordinator.testing.SmtpServer.Mode;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each TLS setting against each kind of relay. The loopback address 127.0.0.2 counts as a remote host. */
 final class MailTransportIT {
+    private final Configuration configuration = Fleet.configuration("web1", "");
     private static final Map<String, SelfSigned> CERTIFICATES = new HashMap<>();
 
     private final Vertx vertx = Vertx.vertx();
@@ -35,6 +38,8 @@ final class MailTransportIT {
             CERTIFICATES.put(host, SelfSigned.of(host, folder));
         }
     }
+
+    MailTransportIT() throws Exception {}
 
     @AfterEach
     void close() {
@@ -122,6 +127,6 @@ final class MailTransportIT {
 
     private String error(String uri, MailTls tls, String ca, String helo) {
         var target = new NotifySettings.Mail(new Secret(uri), "a@example.com", List.of("b@example.com"), tls, ca, helo);
-        return answer(TestDelivery.send(vertx, target, "web1")).error().orElse("");
+        return answer(TestDelivery.send(vertx, target, configuration)).error().orElse("");
     }
 }

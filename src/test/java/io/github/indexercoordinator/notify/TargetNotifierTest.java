@@ -4,27 +4,61 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.Silence;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.records.MemoryRecordStore;
+import io.github.indexercoordinator.records.RecordStore;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TargetNotifierTest {
     private Instant now = Instant.parse("2027-01-04T03:00:00Z");
-    private final SharedRecords records =
-            new SharedRecords(List.of(new MemoryRecordStore(() -> now.toEpochMilli() * 1000)), 1);
+    private RecordStore store = emptyStore();
+    private final SharedRecords records = new SharedRecords(
+            List.of(new RecordStore() {
+                @Override
+                public String locate(String kind, String name) {
+                    return store.locate(kind, name);
+                }
+
+                @Override
+                public Future<Listing> read(String kind, Optional<String> name) {
+                    return store.read(kind, name);
+                }
+
+                @Override
+                public Future<Boolean> write(String kind, Entry entry, long seenVersion) {
+                    return store.write(kind, entry, seenVersion);
+                }
+            }),
+            1);
     private final List<Notification> received = new ArrayList<>();
     private final List<TargetNotifier> nodes = new ArrayList<>(List.of(node("web1"), node("web2"), node("web3")));
-    private NotifySettings settings = NotifySettings.DEFAULT;
-    private boolean targetDown;
-    private int attempts;
+    private final List<String> senders = new ArrayList<>();
+    private final List<Instant> attempts = new ArrayList<>();
+    private final Set<String> brokenRelays = new HashSet<>();
+    private final Map<Instant, Runnable> timeouts = new HashMap<>();
+    private Predicate<Problem> wanted = problem -> true;
+    private Duration remind = NotifySettings.DEFAULT.remind();
+    private Optional<Duration> refusal = Optional.empty();
+    private Optional<String> rejected = Optional.empty();
 
     @Test
     void reconnectIsNotSentButABriefFailureIs() {
@@ -46,7 +80,7 @@ final class TargetNotifierTest {
 
     @Test
     void failuresBelowTheThresholdAndQuietProblemsAreNotSent() {
-        settings = new NotifySettings(3, Duration.ZERO, List.of());
+        wanted = problem -> problem.failures() >= 3;
         pass(60, failing("feed", 2), failing("mail", 3).withQuiet(true));
         assertThat(received).isEmpty();
         pass(60, failing("feed", 3));
@@ -55,7 +89,7 @@ final class TargetNotifierTest {
 
     @Test
     void openProblemIsRepeatedAtTheReminderInterval() {
-        settings = new NotifySettings(1, Duration.ofMinutes(10), List.of());
+        remind = Duration.ofMinutes(10);
         pass(25 * 60, failing("feed", 1));
         assertThat(messages()).containsExactly("opened feed", "reminder feed", "reminder feed");
     }
@@ -68,7 +102,6 @@ final class TargetNotifierTest {
         assertThat(received)
                 .hasSize(2)
                 .allSatisfy(message -> assertThat(message.problems()).hasSize(40));
-        assertThat(received.get(0).text()).contains("20 more not shown");
     }
 
     @Test
@@ -96,17 +129,18 @@ final class TargetNotifierTest {
         pass(60, failing("feed", 1));
         pass(60);
         assertThat(messages()).containsExactly("opened feed", "resolved feed");
-        assertThat(received).extracting(Notification::node).containsExactly("web1", "web2");
+        assertThat(senders).containsExactly("web1", "web2");
     }
 
     @Test
     void incidentDuringATargetOutageSurvivesTheSender() {
-        targetDown = true;
+        refusal = Optional.of(Duration.ZERO);
         pass(10, failing("feed", 1));
         pass(60);
-        assertThat(nodes.remove(0).deliveryError()).contains("hook: refused");
-        targetDown = false;
-        pass(60);
+        assertThat(faults()).containsExactly("web1: Node web3 could not deliver a notification (hook: refused).");
+        nodes.remove(2);
+        refusal = Optional.empty();
+        pass(120);
         assertThat(messages()).containsExactly("opened feed", "resolved feed");
     }
 
@@ -119,10 +153,141 @@ final class TargetNotifierTest {
     }
 
     @Test
-    void retriesAreBounded() {
-        targetDown = true;
-        pass(3 * 3600, failing("feed", 1));
-        assertThat(attempts).isEqualTo(Incident.MAX_ATTEMPTS);
+    void openedAndResolvedAreRetriedUntilTheyArrive() {
+        remind = Duration.ZERO;
+        refusal = Optional.of(Duration.ZERO);
+        pass(5 * 3600, failing("feed", 1));
+        assertThat(attempts).hasSizeLessThan(5 * 60 * 6);
+        refusal = Optional.empty();
+        pass(130, failing("feed", 1));
+        assertThat(messages()).containsExactly("opened feed");
+
+        refusal = Optional.of(Duration.ZERO);
+        pass(5 * 3600);
+        refusal = Optional.empty();
+        pass(130);
+        assertThat(messages()).containsExactly("opened feed", "resolved feed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"web1, web2, 60", "web1 web2, web3, 100"})
+    void senderWhoseRelayTimesOutHandsOver(String broken, String successor, int seconds) {
+        brokenRelays.addAll(List.of(broken.split(" ")));
+        pass(seconds, failing("feed", 1));
+        assertThat(senders).containsExactly(successor);
+
+        pass(600, failing("feed", 1));
+        assertThat(messages()).containsExactly("opened feed");
+        assertThat(faults())
+                .singleElement()
+                .asString()
+                .endsWith("(hook: no response). A different node has delivered it.");
+        pass(3600, failing("feed", 1));
+        assertThat(faults()).isEmpty();
+    }
+
+    @Test
+    void outageOfTheTargetIsOneProblemThatEndsWithIt() {
+        refusal = Optional.of(Duration.ZERO);
+        pass(30, failing("feed", 1));
+        assertThat(nodes.get(0).problems()).singleElement().matches(Problem::quiet);
+        pass(30, failing("feed", 1));
+        assertThat(nodes)
+                .allSatisfy(node -> assertThat(node.problems())
+                        .singleElement()
+                        .matches(
+                                problem -> !problem.quiet() && problem.subject().equals("web1")));
+
+        refusal = Optional.empty();
+        pass(120, failing("feed", 1));
+        assertThat(messages()).containsExactly("opened feed");
+        assertThat(faults()).isEmpty();
+    }
+
+    @Test
+    void retryAfterDelaysEveryMessageAndEveryNode() {
+        refusal = Optional.of(Duration.ofSeconds(90));
+        pass(10, failing("feed", 1));
+        pass(200, failing("feed", 1), failing("mail", 1));
+
+        assertThat(attempts.stream().distinct())
+                .containsExactly(
+                        attempts.get(0),
+                        attempts.get(0).plusSeconds(90),
+                        attempts.get(0).plusSeconds(180));
+    }
+
+    @Test
+    void rejectedRecipientIsNamedUntilAMailReachesEveryone() {
+        rejected = Optional.of("the server rejected left@example.com");
+        pass(60, failing("feed", 1));
+        assertThat(messages()).containsExactly("opened feed");
+        assertThat(faults()).singleElement().asString().contains("left@example.com");
+
+        rejected = Optional.empty();
+        pass(60);
+        assertThat(faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void resolvedFollowsAlthoughTheStoreLostItsData(int offset) {
+        pass(10 + offset, failing("feed", 1));
+        Collections.reverse(nodes);
+        store = emptyStore();
+        pass(120);
+
+        assertThat(messages()).containsExactly("opened feed", "resolved feed");
+    }
+
+    @Test
+    void riseInSeverityIsSentAtOnceButNotAtEachSwing() {
+        Problem warning = Problem.warning("failing", "feed", "feed fails on web2 only.", "Read the log.");
+        pass(60, warning);
+        pass(2, failing("feed", 1));
+        assertThat(messages()).containsExactly("opened feed", "opened feed");
+
+        pass(60, warning);
+        pass(60, failing("feed", 1));
+        assertThat(messages()).hasSize(2);
+        pass(3600, warning);
+        pass(2, failing("feed", 1));
+        assertThat(messages()).hasSize(3);
+    }
+
+    @Test
+    void briefReturnKeepsTheFlapCount() {
+        Problem down = Problem.warning("store-down", "mysql", "MySQL is down.", "Start it.");
+        pass(20, down);
+        pass(20);
+        pass(1, down);
+        pass(20);
+        pass(20, down);
+        pass(50);
+
+        assertThat(messages()).containsExactly("opened mysql", "resolved mysql", "opened mysql");
+    }
+
+    @Test
+    void problemThatOutlastsItsSilenceIsSentAgain() {
+        remind = Duration.ofMinutes(10);
+        pass(10, failing("feed", 1));
+        pass(3600, silenced("feed"), silenced("mail"));
+        nodes.remove(0);
+        pass(60, silenced("feed"), silenced("mail"));
+        assertThat(messages()).containsExactly("opened feed");
+
+        pass(10, failing("feed", 1), failing("mail", 1));
+        assertThat(messages()).containsExactly("opened feed", "opened feed", "opened mail");
+    }
+
+    @Test
+    void onlyAnOpenedProblemIsResolvedDuringASilence() {
+        pass(10, failing("feed", 1));
+        pass(60, silenced("feed"), silenced("mail"));
+        pass(60);
+
+        assertThat(messages()).containsExactly("opened feed", "resolved feed");
     }
 
     @Test
@@ -131,23 +296,55 @@ final class TargetNotifierTest {
         Problem down = Problem.critical("store-down", "redis", "Redis is down.", "Start it.");
         pass(120, new HealthReport(now, List.of(down), Set.of(), Set.of(), true));
         pass(120);
-        assertThat(received)
-                .extracting(message -> message.status().label() + " " + message.node())
+        assertThat(messages())
                 .containsExactly(
-                        "opened web1", "opened web2", "opened web3", "resolved web1", "resolved web2", "resolved web3");
+                        "opened redis",
+                        "opened redis",
+                        "opened redis",
+                        "resolved redis",
+                        "resolved redis",
+                        "resolved redis");
+        assertThat(senders).containsExactly("web1", "web2", "web3", "web1", "web2", "web3");
+    }
+
+    private RecordStore emptyStore() {
+        return new MemoryRecordStore(() -> now.toEpochMilli() * 1000);
     }
 
     private TargetNotifier node(String name) {
-        return new TargetNotifier(new Channel("abc", "hook", 5, this::receive), records, name, () -> now);
+        return new TargetNotifier(
+                new Channel("abc", "hook", 5, message -> receive(name, message)),
+                records,
+                Future::succeededFuture,
+                name,
+                () -> now);
     }
 
-    private Future<Void> receive(Notification message) {
-        attempts++;
-        if (targetDown) {
-            return Future.failedFuture("refused");
+    private List<String> faults() {
+        return nodes.stream()
+                .flatMap(node -> node.problems().stream())
+                .map(problem -> problem.subject() + ": " + problem.summary())
+                .distinct()
+                .toList();
+    }
+
+    private Problem silenced(String job) {
+        return failing(job, 1).withSilence(new Silence(now.plusSeconds(3600), "ops", ""));
+    }
+
+    private Future<Optional<String>> receive(String sender, Notification message) {
+        attempts.add(now);
+        if (brokenRelays.contains(sender)) {
+            Promise<Optional<String>> result = Promise.promise();
+            timeouts.put(now.plus(Channel.TIMEOUT), () -> result.fail("no response"));
+            return result.future();
+        }
+        if (refusal.isPresent()) {
+            return Future.failedFuture(new DeliveryException("refused", refusal.get()));
         }
         received.add(message);
-        return Future.succeededFuture();
+        senders.add(sender);
+        return Future.succeededFuture(rejected);
     }
 
     private void pass(int seconds, Problem... problems) {
@@ -156,7 +353,8 @@ final class TargetNotifierTest {
 
     private void pass(int seconds, HealthReport report) {
         for (int i = 0; i < seconds; i++) {
-            nodes.forEach(node -> node.update(report, settings));
+            Optional.ofNullable(timeouts.remove(now)).ifPresent(Runnable::run);
+            nodes.forEach(node -> node.update(report, wanted, remind));
             now = now.plusSeconds(1);
         }
     }

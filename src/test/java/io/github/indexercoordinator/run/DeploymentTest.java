@@ -52,7 +52,7 @@ final class DeploymentTest {
         fleet.advanceSeconds(60);
 
         assertThat(shop.problems().contains("failing a")).isEqualTo(stillFailing);
-        assertThat(shop.messages().contains("resolved failing a")).isEqualTo(!stillFailing);
+        assertThat(shop.messages().contains("recovered failing a")).isEqualTo(!stillFailing);
     }
 
     @ParameterizedTest
@@ -72,7 +72,8 @@ final class DeploymentTest {
 
         second.exit(0);
         fleet.advanceSeconds(30);
-        assertThat(shop.messages()).containsExactly("opened exec-failed deployment", "resolved exec-failed deployment");
+        assertThat(shop.messages())
+                .containsExactly("opened exec-failed deployment", "recovered exec-failed deployment");
     }
 
     @Test

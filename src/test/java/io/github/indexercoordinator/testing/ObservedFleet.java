@@ -11,6 +11,7 @@ import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.monitor.LocalNode;
 import io.github.indexercoordinator.fleet.monitor.PollerBridge;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.fleet.rules.Resolution;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
@@ -69,7 +70,8 @@ public final class ObservedFleet {
                 records,
                 "web1",
                 fleet.wallClock(),
-                message -> messages.add((message.resolved() ? "resolved " : "opened ") + label(message.problem())));
+                message -> messages.add(
+                        message.resolution().map(Resolution::label).orElse("opened") + " " + label(message.problem())));
         pollRegularly();
     }
 
@@ -96,7 +98,7 @@ public final class ObservedFleet {
         return report().problems().stream().map(Problem::summary).toList();
     }
 
-    /** What the target has received, as {@code opened KIND SUBJECT} or {@code resolved KIND SUBJECT}. */
+    /** What the target has received, as {@code opened KIND SUBJECT} or {@code RESOLUTION KIND SUBJECT}. */
     public List<String> messages() {
         return List.copyOf(messages);
     }

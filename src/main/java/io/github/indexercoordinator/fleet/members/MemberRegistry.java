@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The nodes' heartbeats in the shared records, merged with the registry of version 0.1. Confined to one context. */
 public final class MemberRegistry {
@@ -81,7 +82,7 @@ public final class MemberRegistry {
                             .map(found -> {
                                 all.addAll(found);
                                 return Membership.of(all, now, timestamps.succeeded())
-                                        .withJustStopped(justStopped(heartbeats))
+                                        .withStopped(stopped(heartbeats, now))
                                         .withUnreadable(contents.unreadable(), now);
                             });
                 }));
@@ -130,11 +131,10 @@ public final class MemberRegistry {
                 .toList());
     }
 
-    private static List<String> justStopped(List<SharedRecord> heartbeats) {
+    private static Map<String, Instant> stopped(List<SharedRecord> heartbeats, Instant now) {
         return heartbeats.stream()
-                .filter(heartbeat -> hasLeft(heartbeat) && heartbeat.age().compareTo(Membership.GONE_AFTER) < 0)
-                .map(SharedRecord::name)
-                .toList();
+                .filter(MemberRegistry::hasLeft)
+                .collect(Collectors.toMap(SharedRecord::name, mark -> now.minus(mark.age())));
     }
 
     private static boolean isValid(JsonObject heartbeat) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *     unreadable
  * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
  * @param settings the shared settings by configuration hash; only read when the hashes differ
- * @param justStopped the names of nodes that stopped cleanly a moment ago and may be restarting
+ * @param stopped when each node that stopped cleanly or was forgotten has left
  */
 public record Membership(
         List<Member> live,
@@ -25,7 +25,7 @@ public record Membership(
         List<Member> uncertain,
         boolean complete,
         Map<String, SettingDigests> settings,
-        List<String> justStopped) {
+        Map<String, Instant> stopped) {
     /** How often a node publishes its heartbeat. */
     public static final Duration HEARTBEAT = Duration.ofSeconds(9);
 
@@ -33,7 +33,7 @@ public record Membership(
     public static final Duration GONE_AFTER = Duration.ofSeconds(35);
 
     /** How long a node that is gone stays listed. */
-    static final Duration REMEMBERED = Duration.ofHours(24);
+    public static final Duration REMEMBERED = Duration.ofHours(24);
 
     /** A node, and whether its last sign of life is recent enough. */
     public record Sighting(Member node, boolean live) {}
@@ -47,19 +47,31 @@ public record Membership(
                         Sighting::live, Collectors.mapping(Sighting::node, Collectors.toList())));
         List<Member> live = byLiveness.getOrDefault(true, List.of());
         List<Member> late = byLiveness.getOrDefault(false, List.of());
-        Membership settled = new Membership(live, late, List.of(), complete, Map.of(), List.of());
+        Membership settled = new Membership(live, late, List.of(), complete, Map.of(), Map.of());
         boolean justRecovered = settled.recoveredAt()
                 .filter(at -> now.isBefore(at.plus(GONE_AFTER)))
                 .isPresent();
-        return justRecovered ? new Membership(live, List.of(), late, complete, Map.of(), List.of()) : settled;
+        return justRecovered ? new Membership(live, List.of(), late, complete, Map.of(), Map.of()) : settled;
     }
 
     public Membership withSettings(Map<String, SettingDigests> known) {
-        return new Membership(live, gone, uncertain, complete, Map.copyOf(known), justStopped);
+        return new Membership(live, gone, uncertain, complete, Map.copyOf(known), stopped);
     }
 
-    public Membership withJustStopped(List<String> names) {
-        return new Membership(live, gone, uncertain, complete, settings, names);
+    public Membership withStopped(Map<String, Instant> times) {
+        return new Membership(live, gone, uncertain, complete, settings, times);
+    }
+
+    /** The nodes that stopped cleanly a moment ago and may be restarting. */
+    public List<String> justStopped(Instant now) {
+        return stopped.entrySet().stream()
+                .filter(node -> node.getValue().plus(GONE_AFTER).isAfter(now))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    public boolean isLive(String node) {
+        return live.stream().anyMatch(member -> member.name().equals(node));
     }
 
     Membership withUnreadable(List<String> names, Instant now) {
@@ -67,7 +79,7 @@ public record Membership(
         List<Member> all = Stream.concat(uncertain.stream(), unreadable)
                 .sorted(Comparator.comparing(Member::name))
                 .toList();
-        return new Membership(live, gone, all, complete, settings, justStopped);
+        return new Membership(live, gone, all, complete, settings, stopped);
     }
 
     /** The reports of the live nodes. */

@@ -4,6 +4,8 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.Silence;
+import io.github.indexercoordinator.fleet.Silences;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.fleet.members.Membership;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -54,6 +57,7 @@ final class FleetPoller {
 
     private String database = "";
     private Optional<Membership> nodes = Optional.empty();
+    private Map<String, Silence> silences = Map.of();
     private Duration heartbeatAt;
     private Duration republishAt = Duration.ZERO;
     private String publishedHash = "";
@@ -159,7 +163,9 @@ final class FleetPoller {
     private Future<?> readNodes(Configuration configuration) {
         return registry.read(configuration, MemberRegistry.ClientList.IF_LEGACY_NODES_REGISTERED, stores.now())
                 .compose(found -> settings.addTo(found, configuration))
-                .andThen(read -> nodes = Optional.ofNullable(read.result()));
+                .andThen(read -> nodes = Optional.ofNullable(read.result()))
+                .compose(read -> new Silences(sources.records()).read())
+                .onSuccess(read -> silences = read);
     }
 
     /**
@@ -226,7 +232,8 @@ final class FleetPoller {
                 shared,
                 nodes,
                 own,
-                sources.records().skipped());
+                sources.records().skipped(),
+                silences);
     }
 
     /** Removes this node from the membership. */

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.fleet.monitor;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.Silence;
+import io.github.indexercoordinator.fleet.Silences;
 import io.github.indexercoordinator.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.members.SettingsExchange;
@@ -16,6 +18,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads the fleet once, for a command. Nodes use {@link FleetMonitor}, which caches. Confined to one context. */
@@ -40,7 +43,9 @@ public final class FleetReader {
             Future<SharedLocks> shared = statuses.compose(this::readSharedLocks);
             Future<Optional<Membership>> nodes = readNodes();
             Future<String> database = sources.database();
-            return Future.all(shared, nodes, database)
+            Future<Map<String, Silence>> silences =
+                    new Silences(sources.records()).read().otherwise(Map.of());
+            return Future.all(shared, nodes, database, silences)
                     .map(all -> new FleetSnapshot(
                             stores.now(),
                             configuration,
@@ -50,7 +55,8 @@ public final class FleetReader {
                             shared.result(),
                             nodes.result(),
                             Optional.empty(),
-                            sources.records().skipped()));
+                            sources.records().skipped(),
+                            silences.result()));
         });
     }
 

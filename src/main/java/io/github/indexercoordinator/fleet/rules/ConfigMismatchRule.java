@@ -101,7 +101,10 @@ final class ConfigMismatchRule extends NodeRule {
         }
         List<String> keys = difference.get().keys();
         String summary = what + ": " + keys.stream().limit(KEYS_NAMED).collect(Collectors.joining(", "))
-                + (keys.size() > KEYS_NAMED ? " and " + (keys.size() - KEYS_NAMED) + " more" : "");
+                + (keys.size() > KEYS_NAMED ? " and " + (keys.size() - KEYS_NAMED) + " more" : "")
+                + (keys.stream().anyMatch(key -> key.matches("indexers\\..+\\.schedule(Zone)?"))
+                        ? ". Each node follows its own schedule, so the job can run twice"
+                        : "");
         return difference.get().affectsLocking()
                 ? Problem.critical(kind(), node.name(), summary + ". This affects locking", remedy)
                 : Problem.warning(kind(), node.name(), summary, remedy);

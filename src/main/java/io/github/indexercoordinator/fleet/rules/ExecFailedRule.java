@@ -49,6 +49,7 @@ final class ExecFailedRule implements HealthRule {
                         "The deployment (exec --all) " + what + " on " + failure.node(),
                         "Check the caller's log on " + failure.node()
                                 + " and deploy again. To stop jobs from running meanwhile: indexer-coordinator pause --all --keep-longer")
-                .withSince(failure.at());
+                .withSince(failure.at())
+                .withExpiry(failure.at().plus(SHOWN_FOR));
     }
 }

@@ -85,6 +85,7 @@ final class FailingRule implements HealthRule {
         return Problem.critical(kind(), job.name(), summary, remedy(job, failures.node(), failures.runId(), fleet))
                 .withSince(Instant.ofEpochMilli(failures.since()))
                 .withOutput(failures.error().equals(last.detail()) ? "" : failures.error())
+                .withRun(failures.runId())
                 .withFailures(count);
     }
 
@@ -127,6 +128,7 @@ final class FailingRule implements HealthRule {
         return Problem.warning(kind(), job.name(), summary, remedy(job, failure.node(), failure.runId(), fleet))
                 .withSince(failure.since())
                 .withOutput(failure.error())
+                .withRun(failure.runId())
                 .withFailures(failure.times());
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The result of applying the health rules to one snapshot.
@@ -15,6 +16,7 @@ import java.util.Set;
  * @param quorumLost whether the observer can use no lock store, or only a minority of the Redlock servers
  * @param heartbeatSkipped whether a heartbeat was unreadable, and with it the problems that its node reports
  * @param occurrences recent events that each deserve a message, whether or not they are still among the problems
+ * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
  */
 public record HealthReport(
         Instant at,
@@ -23,7 +25,8 @@ public record HealthReport(
         Set<Problem.Key> unknown,
         boolean quorumLost,
         boolean heartbeatSkipped,
-        List<Problem> occurrences) {
+        List<Problem> occurrences,
+        Function<Problem, Resolution> resolutions) {
     /** How long an event stays among the occurrences. Notifiers must remember a sent one for longer. */
     public static final Duration RECENT = Duration.ofMinutes(30);
 
@@ -34,7 +37,15 @@ public record HealthReport(
             Set<String> unknownKinds,
             Set<Problem.Key> unknown,
             boolean quorumLost) {
-        this(at, problems, unknownKinds, unknown, quorumLost, /* heartbeatSkipped= */ false, List.of());
+        this(
+                at,
+                problems,
+                unknownKinds,
+                unknown,
+                quorumLost,
+                /* heartbeatSkipped= */ false,
+                List.of(),
+                ended -> Resolution.RECOVERED);
     }
 
     /** Whether problems of this kind may be missing from the list, whatever their subject. */

@@ -8,11 +8,13 @@ import io.github.indexercoordinator.fleet.members.NodeReport;
 import io.github.indexercoordinator.fleet.members.SettingsExchange;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -22,6 +24,7 @@ public final class HealthRules {
     private static final List<HealthRule> ALL = List.of(
             new StoreDownRule(),
             new NoNodesRule(),
+            new TooFewNodesRule(),
             new NodeGoneRule(),
             new NoEligibleNodeRule(),
             new OldNodeRule(),
@@ -40,6 +43,7 @@ public final class HealthRules {
             new HungExecRule(),
             new OverdueRule(),
             new MissedRunRule(),
+            new PingFailedRule(),
             new LongPauseRule());
 
     private HealthRules() {}
@@ -73,16 +77,27 @@ public final class HealthRules {
                 results.unknownKinds.addAll(own.kinds());
             }
         });
+        List<Problem> problems = withSilences(results.problems.values(), fleet);
         return new HealthReport(
                 fleet.at(),
-                results.problems.values().stream()
-                        .sorted(Comparator.comparing(Problem::severity).reversed())
-                        .toList(),
+                problems,
                 Set.copyOf(results.unknownKinds),
                 Set.copyOf(results.unknown),
                 !fleet.hasQuorum(),
                 !fleet.skippedNames(MemberRegistry.KIND).isEmpty(),
-                List.copyOf(results.occurrences));
+                withSilences(results.occurrences, fleet),
+                new Resolutions(fleet, problems)::of);
+    }
+
+    /** Marks the silenced problems, and sorts all of them, the most severe first. */
+    private static List<Problem> withSilences(Collection<Problem> problems, FleetSnapshot fleet) {
+        return problems.stream()
+                .map(problem -> Optional.ofNullable(fleet.silences().get(problem.subject()))
+                        .filter(silence -> silence.until().isAfter(fleet.at()))
+                        .map(problem::withSilence)
+                        .orElse(problem))
+                .sorted(Comparator.comparing(Problem::severity).reversed())
+                .toList();
     }
 
     /** Without a differing node's settings, the reader does not know which jobs exist only there. */

@@ -27,7 +27,7 @@ final class NoEligibleNodeRule extends NodeRule {
             } else {
                 // A crash is already reported as node-gone, and a restart should notify no one.
                 boolean quiet = includes(nodes.gone(), allowed)
-                        || nodes.justStopped().stream().anyMatch(allowed::matches);
+                        || nodes.justStopped(fleet.at()).stream().anyMatch(allowed::matches);
                 findings.report(Problem.critical(
                                 kind(),
                                 job.name(),

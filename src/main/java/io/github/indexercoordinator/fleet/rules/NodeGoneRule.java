@@ -5,7 +5,7 @@ import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 
-/** A node's heartbeats stopped without a clean shutdown. */
+/** A node's heartbeats stopped without a clean shutdown. With {@code minNodes}, only the number of nodes counts. */
 final class NodeGoneRule extends NodeRule {
     @Override
     public String kind() {
@@ -14,6 +14,9 @@ final class NodeGoneRule extends NodeRule {
 
     @Override
     void check(Membership nodes, FleetSnapshot fleet, Findings findings) {
+        if (fleet.configuration().minNodes() > 0) {
+            return;
+        }
         for (Member node : nodes.gone()) {
             // A version 0.1 node is listed as soon as its connection drops, and may just be reconnecting.
             boolean recent = node.seenAt().plus(Membership.GONE_AFTER).isAfter(fleet.at());
@@ -24,6 +27,7 @@ final class NodeGoneRule extends NodeRule {
                             "On %s: systemctl status indexer-coordinator. If it was retired: indexer-coordinator forget %s"
                                     .formatted(node.name(), node.name()))
                     .withSince(node.seenAt())
+                    .withExpiry(node.seenAt().plus(Membership.REMEMBERED))
                     .withQuiet(recent));
         }
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** No run started when {@code schedule} or {@code expectEvery} called for one. */
+/** No run started when {@code schedule}, {@code expectEvery} or {@code expectSchedule} called for one. */
 final class OverdueRule extends JobRule {
     /** After an outage a job may wait for its next regular trigger, but no longer than this. */
     private static final Duration MAX_RECOVERY = Duration.ofMinutes(15);
@@ -43,6 +43,9 @@ final class OverdueRule extends JobRule {
         String expectation = settings.policy()
                 .expectEvery()
                 .map(every -> "a run is expected every " + TimeText.of(every))
+                .or(() -> settings.policy()
+                        .expectSchedule()
+                        .map(slots -> "a run is expected at \"" + slots.expression() + "\" (" + slots.zone() + ")"))
                 .orElse("its scheduled run did not start");
         Optional<String> blocker = new Blockers(fleet).of(job);
         findings.report(Problem.critical(

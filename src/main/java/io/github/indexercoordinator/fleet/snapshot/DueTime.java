@@ -35,7 +35,7 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
     }
 
     /**
-     * Empty if the job has neither {@code expectEvery} nor {@code schedule}, or there is no time to count from. A pause
+     * Empty if no setting makes the job expect runs, or there is no time to count from. A pause
      * stops the count without resetting it.
      */
     public static Optional<DueTime> of(
@@ -79,7 +79,7 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                             Collections.min(List.of(every.get(), grace)))
                     .excusing(pauses);
         }
-        Schedule schedule = job.schedule().orElseThrow();
+        Schedule schedule = Expectation.slotsOf(job).orElseThrow();
         // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
         Instant slot = schedule.next(from.plusSeconds(30));
         Duration interval = Duration.between(slot, schedule.next(slot));

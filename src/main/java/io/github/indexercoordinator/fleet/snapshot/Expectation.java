@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.fleet.snapshot;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Schedule;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Records since when a job has had its {@code schedule} or {@code expectEvery}. This lets a job that never ran become
@@ -17,8 +19,13 @@ public record Expectation(String cadence, Instant since, boolean changed) {
         return job.policy()
                 .expectEvery()
                 .map(Duration::toString)
-                .or(() -> job.schedule().map(schedule -> schedule.expression() + " " + schedule.zone()))
+                .or(() -> slotsOf(job).map(schedule -> schedule.expression() + " " + schedule.zone()))
                 .orElse("");
+    }
+
+    /** The times at which runs are expected, unless the job has {@code expectEvery}. */
+    static Optional<Schedule> slotsOf(IndexerSettings job) {
+        return job.policy().expectSchedule().or(job::schedule);
     }
 
     boolean describes(IndexerSettings job) {

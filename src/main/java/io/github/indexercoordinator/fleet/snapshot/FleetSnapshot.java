@@ -2,6 +2,7 @@ package io.github.indexercoordinator.fleet.snapshot;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.RedisSettings;
+import io.github.indexercoordinator.fleet.Silence;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.fleet.members.Membership;
@@ -11,6 +12,7 @@ import io.github.indexercoordinator.records.SkippedRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
  * @param nodes empty if the heartbeats could not be read
  * @param observer the reading node's own report, which is available without a store; empty for a command
  * @param skipped the shared records that the reader could not read
+ * @param silences by subject; some may have ended since they were read
  */
 public record FleetSnapshot(
         Instant at,
@@ -34,7 +37,8 @@ public record FleetSnapshot(
         SharedLocks sharedLocks,
         Optional<Membership> nodes,
         Optional<NodeReport> observer,
-        List<SkippedRecord> skipped) {
+        List<SkippedRecord> skipped,
+        Map<String, Silence> silences) {
 
     /** Whether a copy of this node's heartbeat was unreadable. */
     public boolean hasSkippedHeartbeat(String node) {

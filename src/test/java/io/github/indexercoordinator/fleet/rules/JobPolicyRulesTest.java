@@ -9,6 +9,7 @@ import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ final class JobPolicyRulesTest {
     @Test
     void restartOfTheOnlyEligibleNodeNotifiesNoOne() throws Exception {
         assertThat(problems("nodes: [db1]", nodes -> nodes)).map(Problem::quiet).containsExactly(false);
-        assertThat(problems("nodes: [db1]", nodes -> nodes.withJustStopped(List.of("db1"))))
+        assertThat(problems("nodes: [db1]", nodes -> nodes.withStopped(Map.of("db1", SnapshotBuilder.NOW))))
                 .map(Problem::quiet)
                 .containsExactly(true);
     }
@@ -62,7 +63,8 @@ final class JobPolicyRulesTest {
                         fleet.sharedLocks(),
                         fleet.nodes().map(change),
                         fleet.observer(),
-                        fleet.skipped()))
+                        fleet.skipped(),
+                        fleet.silences()))
                 .problems();
     }
 }

@@ -38,7 +38,7 @@ final class PausedJobTest {
         fleet.trigger("web1", "a", "t2");
         fleet.exit(0, 0);
         fleet.advanceSeconds(60);
-        assertThat(shop.messages()).containsExactly("opened missed-run a", "resolved missed-run a");
+        assertThat(shop.messages()).containsExactly("opened missed-run a", "recovered missed-run a");
     }
 
     @Test

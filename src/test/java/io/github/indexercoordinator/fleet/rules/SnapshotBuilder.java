@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.fleet.JsonFields;
+import io.github.indexercoordinator.fleet.Silence;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.members.NodeReport;
@@ -39,6 +40,8 @@ final class SnapshotBuilder {
     static final Instant NOW = Instant.parse("2026-03-10T12:00:00Z");
 
     final Configuration configuration;
+    final Map<String, Instant> stopped = new HashMap<>();
+    final Map<String, Silence> silences = new HashMap<>();
     Pause pause = Pause.NONE;
     Optional<Expectation> expectation = Optional.empty();
     Optional<String> storeError = Optional.empty();
@@ -52,7 +55,11 @@ final class SnapshotBuilder {
 
     /** Starts with the live nodes web1 and web2. */
     SnapshotBuilder(String jobSettings) throws Exception {
-        configuration = Fleet.configuration("web1", "indexers: { price: { " + jobSettings + " } }");
+        this("", jobSettings);
+    }
+
+    SnapshotBuilder(String nodeSettings, String jobSettings) throws Exception {
+        configuration = Fleet.configuration("web1", nodeSettings + "\nindexers: { price: { " + jobSettings + " } }");
         node("web1", Duration.ZERO, configuration, new JsonObject());
         node("web2", Duration.ZERO, configuration, new JsonObject());
     }
@@ -123,8 +130,9 @@ final class SnapshotBuilder {
                 new LockStatus("price", ledger, NOW.toEpochMilli() * 1000, Map.of("redis", holder), Map.of(), Map.of());
         JobStatus status = new JobStatus(
                 job, lock, runs, DueTime.of(job, runs, ledger, expectation), Optional.empty(), Optional.empty());
-        Membership members =
-                Membership.of(List.copyOf(nodes.values()), NOW, true).withSettings(settings);
+        Membership members = Membership.of(List.copyOf(nodes.values()), NOW, true)
+                .withSettings(settings)
+                .withStopped(stopped);
         return new FleetSnapshot(
                 NOW,
                 configuration,
@@ -134,7 +142,8 @@ final class SnapshotBuilder {
                 SharedLocks.UNKNOWN,
                 Optional.of(members).filter(known -> storeError.isEmpty()),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                silences);
     }
 
     HealthReport report() {

@@ -1,0 +1,62 @@
+package io.github.indexercoordinator.config;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Warns about an {@code expectEvery} or {@code expectSchedule} that the job's own schedule cannot meet. */
+record ExpectationWarnings(Values values) {
+    /** A Friday, so that the first slots include a night and a weekend. Fixed, so that all nodes warn alike. */
+    private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
+
+    private static final Duration SPAN = Duration.ofDays(366);
+
+    /** More than a day of one-minute slots. It bounds the time to load a file. */
+    private static final int MAX_SLOTS = 1500;
+
+    void check(IndexerSettings job) {
+        String id = job.id();
+        if (values.has(Schema.EXPECT_EVERY.of(id))
+                && job.policy().expectSchedule().isPresent()) {
+            values.warn(Schema.EXPECT_EVERY.of(id), "has no effect together with expectSchedule; remove one of them");
+        }
+        job.schedule().ifPresent(own -> {
+            job.policy()
+                    .expectEvery()
+                    .flatMap(every -> gapLongerThan(every, own))
+                    .ifPresent(
+                            gap -> values.warn(
+                                    values.origin(id, Schema.EXPECT_EVERY),
+                                    "is shorter than a gap of " + Durations.show(gap) + " in the schedule of " + id
+                                            + ", which will be overdue unless something else triggers it; remove expectEvery to monitor the schedule"));
+            job.policy()
+                    .expectSchedule()
+                    .filter(expected -> !covers(own, expected))
+                    .ifPresent(expected -> values.warn(
+                            values.origin(id, Schema.EXPECT_SCHEDULE),
+                            "expects runs that the schedule of " + id + " does not start, so it will be overdue unless"
+                                    + " something else triggers it; remove expectSchedule to monitor the schedule"));
+        });
+    }
+
+    /** Measured in local time, because the overdue rule allows for daylight saving changes. */
+    private static Optional<Duration> gapLongerThan(Duration limit, Schedule schedule) {
+        return slots(schedule)
+                .map(slot -> slot.atZone(schedule.zone()).toLocalDateTime())
+                .map(slot -> Duration.ofMinutes(slot.until(schedule.expression().next(slot), ChronoUnit.MINUTES)))
+                .filter(gap -> gap.compareTo(limit) > 0)
+                .findFirst();
+    }
+
+    private static boolean covers(Schedule own, Schedule expected) {
+        return slots(expected).allMatch(slot -> own.next(slot.minusSeconds(1)).equals(slot));
+    }
+
+    private static Stream<Instant> slots(Schedule schedule) {
+        Instant first = schedule.next(START);
+        return Stream.iterate(first, slot -> slot.isBefore(first.plus(SPAN)), schedule::next)
+                .limit(MAX_SLOTS);
+    }
+}

@@ -1,0 +1,125 @@
+package io.github.indexercoordinator.fleet.rules;
+
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.RunStats;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides why a problem has ended. It is called recovered only if the snapshot has evidence for that.
+ *
+ * @param current the problems found in the snapshot
+ */
+record Resolutions(FleetSnapshot fleet, List<Problem> current) {
+    private static final Set<String> OF_A_NODE = Set.of(
+            "node-gone",
+            "old-node",
+            "duplicate-node",
+            "database-mismatch",
+            "config-mismatch",
+            "reload-failed",
+            "restart-required");
+
+    /** The kinds that say how a job's run has ended. */
+    private static final Set<String> OF_A_RESULT = Set.of("failing", "interrupted");
+
+    /** The kinds that say why a job does not start. */
+    private static final Set<String> OF_A_WAIT = Set.of("overdue", "blocked", "missed-run");
+
+    private static final Set<String> OTHERS_OF_A_JOB =
+            Set.of(HungRule.KIND, "killed-children", "long-pause", PingFailedRule.KIND);
+
+    Resolution of(Problem ended) {
+        if (ended.notes()
+                .expiresAt()
+                .filter(expiry -> !fleet.at().isBefore(expiry))
+                .isPresent()) {
+            return Resolution.EXPIRED;
+        }
+        String kind = ended.kind();
+        if (OF_A_NODE.contains(kind)) {
+            return isLive(ended.subject()) ? Resolution.RECOVERED : Resolution.REMOVED;
+        }
+        if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB.contains(kind)) {
+            return Resolution.RECOVERED;
+        }
+        Optional<JobStatus> job = fleet.jobs().stream()
+                .filter(status -> status.name().equals(ended.subject()))
+                .findFirst();
+        return job.map(status -> ofJob(ended, status)).orElseGet(() -> ofOtherLock(ended));
+    }
+
+    private Resolution ofJob(Problem ended, JobStatus job) {
+        if (OF_A_WAIT.contains(ended.kind())) {
+            return ofWait(ended, job);
+        }
+        if (ended.kind().equals(PingFailedRule.KIND)) {
+            return job.settings().policy().ping().present() ? Resolution.RECOVERED : Resolution.REMOVED;
+        }
+        if (ended.kind().equals("long-pause") || ended.kind().equals("killed-children")) {
+            return Resolution.RECOVERED;
+        }
+        if (has(job.name(), OF_A_RESULT) || job.lastRun().failures().times() > 0) {
+            return Resolution.REPLACED;
+        }
+        Optional<RunStats.NodeFailure> onOneNode = job.runs().failures().stream()
+                .filter(failure -> ended.severity() == Problem.Severity.WARNING
+                        && failure.runId().equals(ended.notes().runId()))
+                .findFirst();
+        if (onOneNode.isPresent()) { // The job has not succeeded on that node since.
+            return isLive(onOneNode.get().node()) ? Resolution.EXPIRED : Resolution.REMOVED;
+        }
+        return hasSucceededSince(ended, job) ? Resolution.RECOVERED : Resolution.REMOVED;
+    }
+
+    private Resolution ofWait(Problem ended, JobStatus job) {
+        boolean hasStarted = job.lock().currentRun().isPresent() || job.runs().startedAt() >= sinceMillis(ended);
+        if (has(job.name(), OF_A_RESULT) || (!hasStarted && has(job.name(), OF_A_WAIT))) {
+            return Resolution.REPLACED;
+        }
+        return hasStarted ? Resolution.RECOVERED : Resolution.REMOVED;
+    }
+
+    /** A job that was removed, or a hung {@code exec} of a group or of all jobs. */
+    private Resolution ofOtherLock(Problem ended) {
+        if (has(ended.subject(), Set.of("exec-failed"))) {
+            return Resolution.REPLACED;
+        }
+        boolean succeeded = fleet.sharedLocks().byName().values().stream()
+                .map(lock -> lock.ledger().last().info())
+                .anyMatch(run -> run.startedAt() == sinceMillis(ended) && succeeded(run));
+        return succeeded ? Resolution.RECOVERED : Resolution.REMOVED;
+    }
+
+    private static boolean hasSucceededSince(Problem ended, JobStatus job) {
+        RunInfo last = job.lastRun();
+        boolean wasHung = ended.kind().equals(HungRule.KIND);
+        // A failure is cleared only by a success, whichever run or lock has followed that.
+        return ended.kind().equals("failing")
+                || job.runs().succeededAt() >= sinceMillis(ended)
+                || (succeeded(last) && (wasHung ? last.startedAt() == sinceMillis(ended) : last.countsAsResult()));
+    }
+
+    private static boolean succeeded(RunInfo run) {
+        return run.outcome().equals(RunOutcome.SUCCEEDED.label());
+    }
+
+    private static long sinceMillis(Problem problem) {
+        return problem.since().orElse(Instant.EPOCH).toEpochMilli();
+    }
+
+    private boolean has(String subject, Set<String> kinds) {
+        return current.stream()
+                .anyMatch(problem -> problem.subject().equals(subject) && kinds.contains(problem.kind()));
+    }
+
+    private boolean isLive(String node) {
+        return fleet.nodes().filter(nodes -> nodes.isLive(node)).isPresent();
+    }
+}

@@ -1,0 +1,35 @@
+package io.github.indexercoordinator.fleet.rules;
+
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The names that problems can be about. */
+public final class Subjects {
+    private Subjects() {}
+
+    /** Why a silence for this name would have no effect; empty if it is a job, node, store or current subject. */
+    public static Optional<String> whyUnknown(String name, FleetSnapshot fleet, List<Problem> problems) {
+        List<String> current =
+                problems.stream().map(Problem::subject).distinct().toList();
+        boolean known = Stream.of(
+                        current.stream(),
+                        fleet.configuration().indexers().keySet().stream(),
+                        fleet.liveNodes().stream().map(Member::name),
+                        fleet.stores().stream().map(StoreStatus::name),
+                        Stream.of(ExecFailedRule.SUBJECT, "fleet"))
+                .flatMap(names -> names)
+                .anyMatch(name::equals);
+        return known
+                ? Optional.empty()
+                : Optional.of("unknown subject; name a job, a node, a lock store, deployment or fleet"
+                        + (current.isEmpty()
+                                ? ""
+                                : ". Subjects with problems: "
+                                        + String.join(", ", current.subList(0, Math.min(10, current.size())))));
+    }
+}

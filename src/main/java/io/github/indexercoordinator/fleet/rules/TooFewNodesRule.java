@@ -1,0 +1,70 @@
+package io.github.indexercoordinator.fleet.rules;
+
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.members.Membership;
+import io.github.indexercoordinator.fleet.members.NodeReport;
+import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Fewer nodes than {@code minNodes} have been live for two minutes, however the others have stopped. */
+final class TooFewNodesRule extends NodeRule {
+    static final String KIND = "too-few-nodes";
+    private static final String SUBJECT = "fleet";
+    private static final Duration TOLERATED = Duration.ofMinutes(2);
+
+    @Override
+    public String kind() {
+        return KIND;
+    }
+
+    @Override
+    void check(Membership nodes, FleetSnapshot fleet, Findings findings) {
+        int wanted = fleet.configuration().minNodes();
+        int missing = wanted - nodes.live().size();
+        if (missing <= 0) {
+            return;
+        }
+        List<Map.Entry<String, Instant>> departed = lastDepartures(nodes, missing);
+        Optional<Instant> since = departed.size() == missing
+                ? Optional.of(departed.get(missing - 1).getValue())
+                : firstStart(nodes);
+        boolean brief =
+                since.filter(start -> start.plus(TOLERATED).isAfter(fleet.at())).isPresent();
+        // A fleet without any node is reported as no-nodes.
+        if (brief || nodes.live().isEmpty() || nodes.uncertain().size() >= missing || !nodes.complete()) {
+            findings.unknown(SUBJECT);
+            return;
+        }
+        String names = departed.stream().map(Map.Entry::getKey).sorted().collect(Collectors.joining(", "));
+        Problem problem = Problem.critical(
+                KIND,
+                SUBJECT,
+                "Only " + nodes.live().size() + " of " + wanted + " nodes (minNodes) "
+                        + (nodes.live().size() == 1 ? "is" : "are") + " running"
+                        + (names.isEmpty() ? "" : "; last to leave: " + names),
+                "On the missing servers: systemctl status indexer-coordinator. If the fleet is smaller now, lower minNodes");
+        findings.report(since.map(problem::withSince).orElse(problem));
+    }
+
+    /** The newest first. The shortage started with the last of them. */
+    private static List<Map.Entry<String, Instant>> lastDepartures(Membership nodes, int count) {
+        Map<String, Instant> departures = new HashMap<>(nodes.stopped());
+        nodes.gone().forEach(node -> departures.put(node.name(), node.seenAt()));
+        return departures.entrySet().stream()
+                .sorted(Map.Entry.<String, Instant>comparingByValue().reversed())
+                .limit(count)
+                .toList();
+    }
+
+    /** A fleet that is starting for the first time gets the same two minutes. */
+    private static Optional<Instant> firstStart(Membership nodes) {
+        return nodes.reports().stream().map(NodeReport::startedAt).min(Comparator.naturalOrder());
+    }
+}
