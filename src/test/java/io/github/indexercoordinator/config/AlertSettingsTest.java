@@ -33,7 +33,9 @@ final class AlertSettingsTest {
     void ownExpectationReplacesAnInheritedOne() throws Exception {
         JobPolicy policy = load("defaults: { expectSchedule: '@daily' }\nindexers: { a: { expectEvery: 1h } }")
                 .indexers()
-                .get("a")
+                .values()
+                .iterator()
+                .next()
                 .policy();
 
         assertThat(policy.expectSchedule()).isEmpty();

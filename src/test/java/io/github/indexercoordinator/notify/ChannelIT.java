@@ -124,11 +124,13 @@ final class ChannelIT {
     @Test
     void errorReplyIsQuotedWithoutTheRequestsSecrets() throws Exception {
         HttpServer server = answer(vertx.createHttpServer()
-                .requestHandler(request -> request.response()
-                        .setStatusCode(429)
-                        .putHeader("Retry-After", "30")
-                        .end("<p>channel_is_archived\n" + request.uri() + " " + request.getHeader("X-Team") + "</p>"
-                                + "x".repeat(100_000)))
+                .requestHandler(request -> {
+                    var unused = request.response()
+                            .setStatusCode(429)
+                            .putHeader("Retry-After", "30")
+                            .end("<p>channel_is_archived\n" + request.uri() + " " + request.getHeader("X-Team") + "</p>"
+                                    + "x".repeat(100_000));
+                })
                 .listen(0, "127.0.0.1"));
         NotifySettings.Webhook target = new NotifySettings.Webhook(
                 new Secret("http://127.0.0.1:" + server.actualPort() + "/s3cret?k=s3cret2"),

@@ -5,20 +5,13 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunKind;
-import io.github.indexercoordinator.fleet.FleetSources;
-import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.Problem;
-import io.github.indexercoordinator.fleet.monitor.LocalNode;
-import io.github.indexercoordinator.fleet.monitor.PollerBridge;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
-import io.github.indexercoordinator.fleet.rules.Resolution;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.RunInfo;
-import io.github.indexercoordinator.lock.StoreHealth;
-import io.github.indexercoordinator.notify.RecordingNotifier;
 import io.github.indexercoordinator.records.MemoryRecordStore;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.run.Canceller;
@@ -26,12 +19,11 @@ import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.LockTarget;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.WorkHost;
-import io.github.indexercoordinator.store.LedgerCache;
-import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,59 +31,55 @@ import java.util.Random;
 
 /** Adds the real health rules, a notification target and an operator's commands to a {@link VirtualFleet}. */
 public final class ObservedFleet {
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     private final VirtualFleet fleet;
     private final LiveConfiguration live;
-    private final PollerBridge monitor;
-    private final RecordingNotifier notifier;
+    private final String yaml;
+    private final Duration pollInterval;
+    private final SharedRecords records;
+    private final Map<String, VirtualMonitor> monitors = new LinkedHashMap<>();
     private final List<String> messages = new ArrayList<>();
     private final Random random = new Random(1);
 
-    /** Starts the nodes web1 and web2, and monitors them. */
+    /** Starts the nodes web1 and web2, of which only web1 monitors the fleet. */
     public ObservedFleet(VirtualFleet fleet, String yaml) throws Exception {
-        this.fleet = fleet;
-        fleet.start(yaml, "web1", "web2");
-        live = new LiveConfiguration(fleet.configuration("web1"));
-        SharedRecords records = new SharedRecords(
-                List.of(new MemoryRecordStore(() -> fleet.time().now().toNanos() / 1000)), 1);
-        FleetSources sources = new FleetSources(
-                fleet.operations(),
-                new LedgerCache(fleet.operations(), fleet.time()),
-                new StoreHealth(fleet.wallClock(), StoreHealth.Listener.NONE),
-                records,
-                Map.of(),
-                RedisConnections.eventNames(live.current()),
-                Optional.empty());
-        LocalNode node = new LocalNode(
-                "test", "web1", new LocalProblems(live.redactor()), role -> role, job -> Future.succeededFuture(""));
-        monitor = new PollerBridge(live, sources, node, fleet.time());
-        notifier = new RecordingNotifier(
-                records,
-                "web1",
-                fleet.wallClock(),
-                message -> messages.add(
-                        message.resolution().map(Resolution::label).orElse("opened") + " " + label(message.problem())));
-        pollRegularly();
+        this(fleet, yaml, Duration.ofSeconds(3));
     }
 
-    private void pollRegularly() {
-        notifier.update(report());
-        fleet.time().after(POLL_INTERVAL, this::pollRegularly);
+    public ObservedFleet(VirtualFleet fleet, String yaml, Duration pollInterval) throws Exception {
+        this.fleet = fleet;
+        this.yaml = yaml;
+        this.pollInterval = pollInterval;
+        records = new SharedRecords(
+                List.of(new MemoryRecordStore(() -> fleet.time().now().toNanos() / 1000)), 1);
+        fleet.start(yaml, "web1", "web2");
+        live = new LiveConfiguration(fleet.configuration("web1"));
+        monitors.put("web1", newMonitor("web1"));
+    }
+
+    private VirtualMonitor newMonitor(String node) throws Exception {
+        return new VirtualMonitor(
+                fleet, new LiveConfiguration(fleet.configuration(node)), records, pollInterval, messages::add);
+    }
+
+    /** Starts a node that also sends heartbeats and can become the sender. */
+    public void startNode(String node) throws Exception {
+        fleet.start(yaml, node);
+        monitors.put(node, newMonitor(node));
+    }
+
+    public void killNode(String node) {
+        fleet.kill(node);
+        Optional.ofNullable(monitors.remove(node)).ifPresent(VirtualMonitor::kill);
     }
 
     private HealthReport report() {
-
-        return Eventually.answer(monitor.evaluate());
-    }
-
-    private static String label(Problem problem) {
-        return problem.kind() + " " + problem.subject();
+        return monitors.values().iterator().next().report();
     }
 
     /** The current problems, as {@code KIND SUBJECT}. */
     public List<String> problems() {
-        return report().problems().stream().map(ObservedFleet::label).toList();
+        return report().problems().stream().map(VirtualMonitor::label).toList();
     }
 
     public List<String> summaries() {

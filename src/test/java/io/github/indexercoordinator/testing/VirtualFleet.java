@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.followup.FollowUpLoop;
 import io.github.indexercoordinator.lock.Decision;
@@ -40,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Nodes with the real job and follow-up logic on one in-memory store, under virtual time that starts at 01:00 UTC. They
@@ -122,6 +124,11 @@ public final class VirtualFleet {
     /** Lets the command at this index of {@link #runs()} exit. */
     public void exit(int run, int code) {
         commands.get(run).exit(code);
+    }
+
+    /** Calls this for each command that starts from now on. */
+    public void onStart(Consumer<ScriptedLauncher.Command> work) {
+        launcher.working(work);
     }
 
     /** The command at this index of {@link #runs()}. */
@@ -210,7 +217,11 @@ public final class VirtualFleet {
                     launcher,
                     time,
                     wallClock,
-                    (event, announced) -> events.add(json.write(event)),
+                    (event, announced) -> {
+                        if (!(event instanceof CoordinatorEvent.Heartbeat)) {
+                            events.add(json.write(event));
+                        }
+                    },
                     json,
                     name -> () -> {},
                     () -> "%s:1:%016d".formatted(node, tokens.incrementAndGet()),

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.testing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 
 /**
  * Assigns loopback ports to test servers. Each JVM has its own range, so a parallel test cannot take the port of a
@@ -32,6 +33,14 @@ public final class Ports {
             }
         }
         throw new IllegalStateException("all " + RANGE + " ports from " + RESERVATION.getLocalPort() + " are in use");
+    }
+
+    public static boolean isListening(int port) {
+        try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return probe.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
     }
 
     private static ServerSocket reserveRange() {

@@ -1,0 +1,78 @@
+package io.github.indexercoordinator.testing;
+
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.LocalProblems;
+import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.monitor.LocalNode;
+import io.github.indexercoordinator.fleet.monitor.PollerBridge;
+import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.fleet.rules.Resolution;
+import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.notify.RecordingNotifier;
+import io.github.indexercoordinator.records.SharedRecords;
+import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.RedisConnections;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** One node's heartbeats, health rules and notifier in a {@link VirtualFleet}. */
+public final class VirtualMonitor {
+    private final VirtualFleet fleet;
+    private final Duration interval;
+    private final PollerBridge monitor;
+    private final RecordingNotifier notifier;
+    private boolean stopped;
+
+    /** @param target receives {@code opened KIND SUBJECT}, also for a reminder, or {@code RESOLUTION KIND SUBJECT} */
+    public VirtualMonitor(
+            VirtualFleet fleet,
+            LiveConfiguration live,
+            SharedRecords records,
+            Duration interval,
+            Consumer<String> target) {
+        this.fleet = fleet;
+        this.interval = interval;
+        String name = live.current().node();
+        FleetSources sources = new FleetSources(
+                fleet.operations(),
+                new LedgerCache(fleet.operations(), fleet.time()),
+                new StoreHealth(fleet.wallClock(), StoreHealth.Listener.NONE),
+                records,
+                Map.of(),
+                RedisConnections.eventNames(live.current()),
+                Optional.empty());
+        LocalNode node = new LocalNode(
+                "test", name, new LocalProblems(live.redactor()), role -> role, job -> Future.succeededFuture(""));
+        monitor = new PollerBridge(live, sources, node, fleet.time());
+        notifier = new RecordingNotifier(
+                records,
+                name,
+                fleet.wallClock(),
+                message -> target.accept(
+                        message.resolution().map(Resolution::label).orElse("opened") + " " + label(message.problem())));
+        pollRegularly();
+    }
+
+    private void pollRegularly() {
+        if (!stopped) {
+            notifier.update(report());
+            fleet.time().after(interval, this::pollRegularly);
+        }
+    }
+
+    HealthReport report() {
+        return Eventually.answer(monitor.evaluate());
+    }
+
+    static String label(Problem problem) {
+        return problem.kind() + " " + problem.subject();
+    }
+
+    public void kill() {
+        stopped = true;
+    }
+}
