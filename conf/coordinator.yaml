@@ -12,6 +12,9 @@ namespace: ""
 # Maximum concurrent job runs on this node. Further runs go to other nodes or are queued. 0: no limit.
 maxRuns: 0
 
+# Fewer running nodes for 2 minutes are a critical problem, and a single dead node is none. 0: report each dead node.
+minNodes: 0
+
 redis:
   # standalone, sentinel, cluster, redlock (3, 5 or 7 independent servers) or none. See docs/redis.md.
   # With none, locks are kept in MySQL. Without MySQL they are in memory and exclude no other node.
@@ -98,7 +101,7 @@ triggers:
 events:
   # Events are published on <channel>:<event>:<job>.
   channel: "indexer:events"
-  # Bytes of a failed run's output in its "released" event: 0 to 2048.
+  # Bytes of a failed run's output in its "released" event: 0 to 2048. 0 also omits the last 20 lines from notifications.
   outputTail: 1000
 
 # The Redis stream of past events: its key, maximum length and maximum age.
@@ -131,7 +134,7 @@ http:
   # Required for changes and for job output. Set one of these, or the node generates a token in its state directory.
   token: ""
   tokenFile: ""
-  # The dashboard's address behind a reverse proxy, such as https://ops.example.com/coordinator/.
+  # The dashboard's address behind a reverse proxy, such as https://ops.example.com/coordinator/. Messages link to it.
   publicUrl: ""
 
 # The local socket through which programs on this host take locks. See docs/door.md.
@@ -156,9 +159,13 @@ notify:
   remind: 24h
   # Any number of these:
   # - webhook: https://alerts.example.com/hook
+  #   headers: { Authorization: "Bearer TOKEN" }
   # - slack: ${SLACK_WEBHOOK_URL}
   # - mail: { uri: "smtps://user:password@mail.example.com", from: cron@example.com, to: [ops@example.com] }
   # - command: [/usr/local/bin/page]
+  #   jobs: ["erp_*"]
+  #   severity: critical
+  # Every target takes the filters jobs and severity.
   # A mail target also takes tls, ca and helo; see docs/notifications.md#mail.
   targets: []
 
@@ -184,6 +191,8 @@ defaults:
   after: []
   nodes: []
   expectEvery: 0s
+  # Instead of expectEvery: the cron expression at which something else triggers the job.
+  expectSchedule: ""
   ping: ""
   whenBehind: 0
 
@@ -222,6 +231,7 @@ indexers:
   #  after: [catalog_product_price]
   #  nodes: [web*]
   #  expectEvery: 24h
+  #  expectSchedule: ""
   #  ping: https://monitor.example.com/ping/my-indexer
   #  whenBehind: 200000
   #  group: [catalog]

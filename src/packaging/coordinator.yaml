@@ -9,6 +9,9 @@
 door:
   socket: /run/indexer-coordinator/door
 
+# Notify if fewer nodes are running.
+#minNodes: 2
+
 # The jobs.
 #indexers:
 #  product_feed:
