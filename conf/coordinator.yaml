@@ -101,7 +101,7 @@ triggers:
 events:
   # Events are published on <channel>:<event>:<job>.
   channel: "indexer:events"
-  # Bytes of a failed run's output in its "released" event: 0 to 2048. 0 also omits the last 20 lines from notifications.
+  # Bytes of a failed run's output in its "released" event: 0 to 2048. 0 also keeps output out of notifications.
   outputTail: 1000
 
 # The Redis stream of past events: its key, maximum length and maximum age.
@@ -159,13 +159,11 @@ notify:
   remind: 24h
   # Any number of these:
   # - webhook: https://alerts.example.com/hook
-  #   headers: { Authorization: "Bearer TOKEN" }
   # - slack: ${SLACK_WEBHOOK_URL}
   # - mail: { uri: "smtps://user:password@mail.example.com", from: cron@example.com, to: [ops@example.com] }
   # - command: [/usr/local/bin/page]
-  #   jobs: ["erp_*"]
-  #   severity: critical
-  # Every target takes the filters jobs and severity.
+  # - { webhook: "https://erp.example.com/hook", headers: { X-Api-Key: KEY }, jobs: ["erp_*"], severity: critical }
+  # Every target takes the filters jobs and severity. Only a webhook takes headers.
   # A mail target also takes tls, ca and helo; see docs/notifications.md#mail.
   targets: []
 
