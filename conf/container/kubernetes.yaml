@@ -1,5 +1,7 @@
 # Two nodes from the image that the Dockerfile in this directory builds. Create the token first:
 #   kubectl create secret generic indexer-coordinator --from-literal=token="$(openssl rand -hex 32)"
+# A node does not notice a changed ConfigMap. After "kubectl apply", restart the pods one by one:
+#   kubectl rollout restart statefulset/indexer-coordinator
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -7,7 +9,10 @@ metadata:
 data:
   coordinator.yaml: |
     redis: { uris: ["redis://redis:6379/5"] }
-    http: { host: 0.0.0.0 }
+    minNodes: 2 # at most the number of replicas
+    http:
+      host: 0.0.0.0
+      publicUrl: https://jobs.example.com/ # the address of your Ingress, for the dashboard and for links in messages
     stop: { wait: 90s }
     indexers:
       product_feed:
@@ -15,7 +20,18 @@ data:
         directory: /var/www/html
         schedule: "*/10 * * * *"
 ---
-# A StatefulSet keeps node names stable, so a replaced pod is not reported as a missing node.
+# Requests to this name need the token, also for /metrics. Probes and Prometheus's pod discovery use the pod's address.
+apiVersion: v1
+kind: Service
+metadata:
+  name: indexer-coordinator
+spec:
+  clusterIP: None
+  selector: { app: indexer-coordinator }
+  ports:
+    - { name: http, port: 8085, targetPort: http }
+---
+# A StatefulSet keeps node names stable, for the history and for a job's "nodes" setting.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -91,9 +91,11 @@ public final class HttpVerticle extends VerticleBase {
         Router router = Router.router(vertx);
         slowClients.mount(router);
         router.route().handler(HttpVerticle::addSecurityHeaders);
-        router.route().handler(this::checkHost);
         router.route().handler(this::checkOrigin);
-        new TokenRule(settings, token).mount(router);
+        // The token rule comes first, so that a command which uses a different name receives its challenge.
+        TokenRule tokenRule = new TokenRule(settings, token);
+        tokenRule.mount(router);
+        router.route().handler(request -> checkHost(request, tokenRule));
         Problems.mount(router);
         routes.forEach(part -> part.mount(router));
         refuseOtherMethods(router);
@@ -124,16 +126,19 @@ public final class HttpVerticle extends VerticleBase {
         request.next();
     }
 
-    /** Keeps out browser pages that reach us by a name which an attacker points at our address (DNS rebinding). */
-    private void checkHost(RoutingContext request) {
+    /**
+     * Refuses browser pages whose name an attacker points at this node (DNS rebinding). Such a page does not have the
+     * token, so a request with the token may use any name.
+     */
+    private void checkHost(RoutingContext request, TokenRule tokenRule) {
         @Nullable HostAndPort authority = request.request().authority();
         if (authority == null) {
             throw new HttpException(400, "The Host header is missing or invalid.");
         }
-        if (!ours(authority.host())) {
+        if (!ours(authority.host()) && !tokenRule.knows(request.request())) {
             throw new HttpException(
                     421,
-                    "Host \"%s\" is not this node: use an IP address, localhost, or the name set as http.host or in http.publicUrl."
+                    "Host \"%s\" is not this node: send the token, or use an IP address, localhost, or the name set as http.host or in http.publicUrl."
                             .formatted(PrintableText.excerpt(authority.host())));
         }
         request.next();

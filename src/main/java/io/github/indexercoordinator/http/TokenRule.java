@@ -112,7 +112,8 @@ final class TokenRule implements HttpRoutes {
         return event.getValue(OUTPUT) == null ? event : event.copy().putNull(OUTPUT);
     }
 
-    private boolean knows(HttpServerRequest request) {
+    /** Whether the request carries the token or a valid proof of it. */
+    boolean knows(HttpServerRequest request) {
         String given = Optional.ofNullable(request.getHeader(PROXY_SAFE_HEADER))
                 .or(() -> Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)))
                 .orElse("");

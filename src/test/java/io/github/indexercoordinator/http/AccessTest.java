@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.http;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,6 +62,46 @@ class AccessTest {
         String request = "GET /health/live HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(host);
 
         assertEquals(status, new TestNode(vertx).start().exchange(request).status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, /api/indexers, Bearer a-token-for-tests, 200",
+        "127.0.0.1, /api/indexers, Bearer wrong, 421",
+        "127.0.0.1, /api/indexers, '', 421",
+        "0.0.0.0, /api/indexers, Bearer a-token-for-tests, 200",
+        "0.0.0.0, /api/indexers, Bearer wrong, 401",
+        "0.0.0.0, /api/indexers, '', 401",
+        "0.0.0.0, /health/ready, Bearer a-token-for-tests, 200",
+        "0.0.0.0, /health/ready, Bearer wrong, 421",
+        "0.0.0.0, /health/ready, '', 421",
+        "0.0.0.0, /metrics, '', 421",
+        "0.0.0.0, /, '', 421"
+    })
+    void serviceNameRequiresTheToken(String listensOn, String path, String authorization, int status) throws Exception {
+        RawHttp http = new TestNode(vertx).start(listensOn, Duration.ofSeconds(10));
+
+        assertThat(getByServiceName(http, path, authorization).status()).isEqualTo(status);
+    }
+
+    @Test
+    void commandCanProveTheTokenUnderAServiceName() throws Exception {
+        RawHttp http = new TestNode(vertx).start("0.0.0.0", Duration.ofSeconds(10));
+        String refusal = getByServiceName(http, "/api/indexers", "").text();
+        String challenge = refusal.substring(refusal.indexOf(TokenProof.SCHEME))
+                .lines()
+                .findFirst()
+                .orElseThrow();
+
+        String proof = TokenProof.answer(new Secret(TestNode.TOKEN), challenge, "GET /api/indexers");
+
+        assertThat(getByServiceName(http, "/api/indexers", proof).status()).isEqualTo(200);
+    }
+
+    private static RawHttp.Answer getByServiceName(RawHttp http, String path, String authorization) throws Exception {
+        return http.exchange(
+                "GET %s HTTP/1.1\r\nHost: jobs.shop.svc:8085\r\nAuthorization: %s\r\nConnection: close\r\n\r\n"
+                        .formatted(path, authorization));
     }
 
     @Test
