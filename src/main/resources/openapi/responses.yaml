@@ -59,6 +59,30 @@ Pause:
     since: { type: [string, "null"], format: date-time }
     remainingMs: { type: integer, format: int64 }
 
+SilenceRequest:
+  type: object
+  required: [for]
+  properties:
+    for: { type: string, description: "A duration such as 2h, from 1s to 30d." }
+    reason: { type: string, description: At most 200 characters. }
+
+Silence:
+  type: object
+  description: All fields are null without a silence.
+  required: [silencedUntil, silencedBy, silenceReason]
+  properties:
+    silencedUntil: { type: [string, "null"], format: date-time }
+    silencedBy: { type: [string, "null"], description: "USER@NODE for a command, or http:ADDRESS." }
+    silenceReason: { type: [string, "null"] }
+
+SilenceResult:
+  type: object
+  allOf:
+    - $ref: "#/components/schemas/Silence"
+  required: [subject]
+  properties:
+    subject: { type: string }
+
 Cancellation:
   type: object
   required: [indexer, stoppedOn, droppedTrigger, droppedRetry, stillHeld]
@@ -220,21 +244,30 @@ Status:
 
 Problem:
   type: object
-  required: [kind, severity, subject, since, summary, remedy, output, failures, quiet]
+  allOf:
+    - $ref: "#/components/schemas/Silence"
+  required: [kind, severity, subject, since, summary, remedy, output, failures, quiet, runId, expiresAt]
   properties:
     kind:
       type: string
       description: >-
         For example failing, hung, overdue, blocked, missed-run, interrupted, killed-children, exec-failed, node-gone,
-        no-nodes, store-down or config-mismatch.
+        too-few-nodes, no-nodes, store-down, config-mismatch, notify-failed, ping-failed or magento-cron.
     severity: { type: string, description: warning or critical. }
-    subject: { type: string, description: "The name of the job, lock, node or store; deployment for exec --all." }
+    subject:
+      type: string
+      description: "The name of the job, lock, node or store; deployment for exec --all; fleet for too-few-nodes."
     since: { type: [string, "null"], format: date-time }
     summary: { type: string }
     remedy: { type: string }
     output: { type: [string, "null"], description: Requires the token. }
     failures: { type: integer, format: int64 }
     quiet: { type: boolean, description: "Displayed, but causes no notification." }
+    runId: { type: [string, "null"], description: The failed run that the problem is about. }
+    expiresAt:
+      type: [string, "null"]
+      format: date-time
+      description: When the problem stops being listed even if it still exists.
 
 StoreStatus:
   type: object

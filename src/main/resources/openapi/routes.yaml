@@ -73,6 +73,10 @@ paths:
           in: header
           schema: { type: string }
           description: "Resume after this event. With Redis, an id is valid on every node."
+        - name: lastEventId
+          in: query
+          schema: { type: string }
+          description: "The same, for a client that cannot set headers. Last-Event-ID takes precedence."
       responses:
         "200":
           description: OK
@@ -192,6 +196,60 @@ paths:
         "404":
           $ref: "#/components/responses/Error"
           description: The job is unknown.
+        "503":
+          $ref: "#/components/responses/Error"
+          description: No lock store responds.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/silences/{subject}:
+    put:
+      operationId: silence
+      summary: Mute a subject's problems on all nodes
+      description: >-
+        Replaces the subject's silence. Its problems stay listed, but are not notified and do not count in
+        indexer_problems.
+      security: [{ token: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Subject"
+      requestBody:
+        required: true
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/SilenceRequest" } }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/SilenceResult" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: The body is invalid.
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The subject is unknown.
+        "503":
+          $ref: "#/components/responses/Error"
+          description: No lock store responds.
+        default: { $ref: "#/components/responses/Error" }
+    delete:
+      operationId: endSilence
+      summary: End a subject's silence
+      security: [{ token: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Subject"
+      responses:
+        "200":
+          description: "OK, also if the subject was not silenced."
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/SilenceResult" } }
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The subject is unknown.
         "503":
           $ref: "#/components/responses/Error"
           description: No lock store responds.
@@ -415,6 +473,12 @@ components:
       scheme: bearer
       description: The setting http.token, or the file http-token in the node's state directory.
   parameters:
+    Subject:
+      name: subject
+      in: path
+      required: true
+      schema: { type: string }
+      description: "A job, a node, a lock store, deployment, fleet, or the subject of a listed problem."
     Job: { name: indexer, in: path, required: true, schema: { type: string } }
     JobFilter: { name: indexer, in: query, schema: { type: string }, description: Only this job. }
     Since:

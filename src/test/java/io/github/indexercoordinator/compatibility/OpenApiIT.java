@@ -33,6 +33,8 @@ final class OpenApiIT {
     private static final Pattern ROUTE =
             Pattern.compile("router\\.(get|put|post|delete)\\(\"(?!/dashboard/)([^\"]+)\"");
     private static final JsonObject EVENT = JsonObject.of("$ref", "#/components/schemas/Event");
+    private static final String SILENCE =
+            JsonObject.of("for", "1h", "reason", "known").encode();
     private static final List<String> READS = List.of(
             "/api/status",
             "/api/indexers",
@@ -42,6 +44,7 @@ final class OpenApiIT {
             "/api/history?skips=true",
             "/api/history?limit=1",
             "/api/history?limit=0",
+            "/api/events?lastEventId=yesterday",
             "/api/locks",
             "/api/overview",
             "/api/contention",
@@ -125,9 +128,13 @@ final class OpenApiIT {
         check(node, "DELETE", "/api/pauses/failed");
         check(node, "DELETE", "/api/locks/failed");
         check(node, "POST", "/api/cancellations/failed");
+        check(node, "PUT", "/api/silences/failed");
+        check(node, "PUT", "/api/silences/unknown", SILENCE);
+        check(node, "PUT", "/api/silences/failed", SILENCE);
         for (String path : READS) {
             check(node, "GET", path);
         }
+        check(node, "DELETE", "/api/silences/failed");
     }
 
     private void checkEvents(JarNode node) throws Exception {
@@ -153,7 +160,11 @@ final class OpenApiIT {
     }
 
     private void check(JarNode node, String method, String uri) throws Exception {
-        HttpResponse<String> response = node.http(method, uri, "");
+        check(node, method, uri, "");
+    }
+
+    private void check(JarNode node, String method, String uri, String body) throws Exception {
+        HttpResponse<String> response = node.http(method, uri, body);
         String verb = method.toLowerCase(Locale.ROOT);
         String template = at("#/paths").fieldNames().stream()
                 .filter(path -> response.uri().getPath().matches(path.replaceAll("\\{\\w+}", "[^/]+")))

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -83,6 +84,24 @@ class EventRoutesTest {
         Reader reader = read("/api/events", "Last-Event-ID: " + seen);
 
         assertTrue(reader.line("data: ").contains("\"released\""));
+    }
+
+    @Test
+    void queryParameterResumesUnlessTheHeaderIsSet() throws IOException {
+        node.recent.publish(SampleEvents.storeUp(), false);
+        node.recent.publish(SampleEvents.won(), true);
+        node.recent.publish(SampleEvents.released(), true);
+        String path =
+                "/api/events?lastEventId=" + node.recent.oldestFirst().get(0).id();
+        String header = "Last-Event-ID: " + node.recent.oldestFirst().get(1).id();
+
+        assertThat(read(path).line("data: ")).contains("\"lock-won\"");
+        assertThat(read(path, header).line("data: ")).contains("\"released\"");
+    }
+
+    @Test
+    void malformedQueryParameterIsRefused() throws IOException {
+        assertThat(http.get("/api/events?lastEventId=yesterday").status()).isEqualTo(400);
     }
 
     @Test
