@@ -1,4 +1,4 @@
-/* Trigger, pause, resume, cancel, release: asks first where it matters, and for the token where the node wants it. */
+/* Trigger, pause, resume, cancel, release, silence: asks first where it matters, and for the token where the node wants it. */
 import { byId, el } from "./dom.js";
 import * as ask from "./api.js";
 import { cancelSummary, cancelWarning } from "./cancel.js";
@@ -9,6 +9,7 @@ import { leaseLeft } from "./state.js";
 import { token } from "./token.js";
 
 const PAUSES = [["15 minutes", 15], ["1 hour", 60], ["4 hours", 240], ["1 day", 1440], ["7 days", 10080]];
+const SILENCES = [["1 hour", "1h"], ["4 hours", "4h"], ["1 day", "1d"], ["7 days", "7d"], ["30 days", "30d"]];
 
 export class Actions {
   /** `changed()`: the locks should be looked at again. */
@@ -21,6 +22,8 @@ export class Actions {
   act(name, id) {
     if (name === "trigger") return this.#trigger(id);
     if (name === "cancel") return this.#cancel(id);
+    if (name === "silence") return this.#silence(id);
+    if (name === "end-silence") return this.#do(() => ask.endSilence(id), id, `${id} is no longer silenced.`);
     if (name === "release") return this.#release(id);
     return this.model.indexers.get(id)?.lock?.paused ? this.#do(() => ask.resume(id), id, resumed) : this.#pause(id);
   }
@@ -42,6 +45,15 @@ export class Actions {
       () => this.#do(() => ask.pause(id, Number(length.value) * 60000, reason.value), id, `${id} is paused.`));
   }
 
+  /** @param {string} subject */
+  #silence(subject) {
+    const length = el("select", {}, ...SILENCES.map(([text, value]) => el("option", { value, text })));
+    const reason = el("input", { maxlength: 200, placeholder: "for example: supplier is down", autocomplete: "off" });
+    form(`Silence ${subject}`, `All problems of ${subject} stay listed, but are not notified during this time. Jobs keep running.`,
+      [field("For", length), field("Reason", reason)], "Silence",
+      () => this.#do(() => ask.silence(subject, length.value, reason.value), subject, `${subject} is silenced.`));
+  }
+
   /** @param {string} id */
   #cancel(id) {
     form(`Cancel ${id}?`, cancelWarning(this.model.indexers.get(id)), [], "Yes, cancel",
@@ -60,7 +72,7 @@ export class Actions {
   askToken(then = null, wrong = false) {
     const input = el("input", { type: "password", autocomplete: "off", spellcheck: "false", "aria-invalid": wrong });
     input.value = token.get();
-    form("Enter the node's token", "Pausing, cancelling, releasing and viewing output require the token. It is http.token in the configuration or, by default, the contents of /var/lib/indexer-coordinator/http-token (~/.local/state/indexer-coordinator/http-token for a node started by hand). This page keeps it until you reload.",
+    form("Enter the node's token", "Pausing, cancelling, silencing, releasing and viewing output require the token. It is http.token in the configuration or, by default, the contents of /var/lib/indexer-coordinator/http-token (~/.local/state/indexer-coordinator/http-token for a node started by hand). This page keeps it until you reload.",
       [wrong ? el("p", { class: "error", role: "alert", text: `This is not the token of ${this.model.node || "this node"}.` }) : null, field("Token", input)], "Continue", async () => {
         token.set(input.value.trim());
         if (await ask.trusted().catch(() => true)) await then?.();

@@ -36,6 +36,14 @@ export const pause = (id, forMs, reason) => api(`/api/pauses/${encodeURIComponen
 export const resume = (id) => api(`/api/pauses/${encodeURIComponent(id)}`, { method: "DELETE" });
 /** @param {string} id */
 export const cancel = (id) => api(`/api/cancellations/${encodeURIComponent(id)}`, { method: "POST" });
+/**
+ * @param {string} subject
+ * @param {string} length a duration such as 2h
+ * @param {string} reason
+ */
+export const silence = (subject, length, reason) => api(`/api/silences/${encodeURIComponent(subject)}`, { method: "PUT", body: { for: length, reason } });
+/** @param {string} subject */
+export const endSilence = (subject) => api(`/api/silences/${encodeURIComponent(subject)}`, { method: "DELETE" });
 export const release = (id, now) => api(`/api/locks/${encodeURIComponent(id)}?${query({ now })}`, { method: "DELETE" });
 
 /** Events of a stretch of time, the newest first; page by page, at most so many pages. */

@@ -155,7 +155,7 @@ function draw() {
   servers(model);
   stores(model);
   programs(model);
-  drawProblems(model);
+  drawProblems(model, act);
   if (Date.now() - picturesAt > PICTURES_EVERY_MS) drawPictures();
 }
 

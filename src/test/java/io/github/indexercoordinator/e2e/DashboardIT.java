@@ -288,6 +288,33 @@ final class DashboardIT {
         page.await(isHidden(CANCEL_PRICE));
     }
 
+    @Test
+    void silencedProblemStaysVisibleUntilTheSilenceIsEnded() throws Exception {
+        String problem = "#attention-list [data-subject=price]";
+        node.request("price", "t-1");
+        node.command("price").exit(1);
+        open();
+        page.awaitText(problem, "critical · failing");
+
+        page.click(problem + " button");
+        page.awaitText("#ask-title", "Silence price");
+        page.press("Tab");
+        page.type("supplier <b>is</b> down");
+        page.press("Enter");
+        page.awaitText("#ask-title", "token");
+        page.type("not-a-secret");
+        page.press("Enter");
+        page.awaitText(problem + "[data-tone=dim]", "by http:127.0.0.1: supplier <b>is</b> down");
+        assertThat(page.text(problem)).contains("critical · failing", "Silenced until", "End silence");
+
+        tabTo("document.activeElement.textContent === 'End silence'");
+        page.press("Enter");
+        page.awaitText(problem + "[data-tone=bad]", "critical · failing");
+        assertThat(page.text(problem)).doesNotContain("Silenced until");
+        assertThat(page.value("document.activeElement.getAttribute('aria-label')"))
+                .isEqualTo("Silence price");
+    }
+
     /** Replaces the node with one whose job {@code price} has this setting, and opens its dashboard. */
     private Node startNodeWith(String setting) throws Exception {
         fleet.stop(node);
