@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
@@ -53,10 +54,17 @@ final class UnconfirmedGrant {
         retracting = true;
         boolean affected =
                 copy.text().equals(pending.get(store)) || ledger.last().token().equals(run.token());
-        Ledger next = affected ? ledger.ended(run.neverBegan(preceding, clock / 1000), false) : ledger;
+        Ledger next = affected ? withRetractedRun(ledger, clock) : ledger;
         Optional<Announcement> event =
                 store.announces() ? Optional.of(lockTerms.announcer().neverBegan(run)) : Optional.empty();
         return Write.free(lockTerms.names(), copy, next, run.token(), event);
+    }
+
+    /** Like the grant, the retraction replaces the last deployment, whose failure must be recorded first. */
+    private Ledger withRetractedRun(Ledger ledger, long clock) {
+        boolean replacesDeployment = run.info().kind() == RunKind.DEPLOYMENT && ledger.fence() < run.fence();
+        Ledger archived = replacesDeployment ? Deployment.archiveLast(ledger) : ledger;
+        return archived.ended(run.neverBegan(preceding, clock / 1000), false);
     }
 
     /** Keeps sending the retraction to the stores that have not applied it, once per heartbeat. */
