@@ -37,6 +37,14 @@ final class PauseCheck {
         return order != null && world.now() < order.until();
     }
 
+    /** Whether the job's newest order is a pause that the store has lost, even if a node has restored it since. */
+    boolean wasPauseLost(String job) {
+        Order order = newest.get(job);
+        return order != null
+                && order.until() > order.at()
+                && facts.lossOf(order.at()).isPresent();
+    }
+
     void started(String job, Host node) {
         Order order = newest.get(job);
         if (order != null && world.now() > order.at() + IN_FLIGHT && world.now() < order.until() - IN_FLIGHT) {

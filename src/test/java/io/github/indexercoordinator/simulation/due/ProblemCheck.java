@@ -189,7 +189,7 @@ final class ProblemCheck {
                         && !work.isRunning()
                         && work.outcome != Work.Outcome.SUCCEEDED
                         && isOpen(work));
-            case "overdue" -> pauses.isPaused(subject);
+            case "overdue" -> pauses.isPaused(subject) || pauses.wasPauseLost(subject);
             default -> false;
         };
     }
