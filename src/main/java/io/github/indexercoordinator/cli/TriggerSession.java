@@ -67,7 +67,7 @@ final class TriggerSession {
     Future<ExitCode> run(Optional<String> callerToken) {
         return callerToken
                 .filter(token -> request.waits())
-                .map(this::findLocksOf)
+                .<Future<?>>map(token -> findLocksOf(token).compose(found -> markAwaited()))
                 .orElseGet(Future::succeededFuture)
                 .andThen(found -> request.indexers().forEach(this::prepareWait))
                 .compose(prepared -> send())
@@ -87,7 +87,7 @@ final class TriggerSession {
                         if (status.holder()
                                 .filter(holder -> holder.owner().equals(token))
                                 .isPresent()) {
-                            heldByCaller.merge(job, lock, (one, other) -> one.equals(Deployment.LOCK) ? other : one);
+                            heldByCaller.merge(job, lock, (one, other) -> one.equals(Deployment.LOCK) ? one : other);
                         }
                         return null;
                     })));
@@ -95,7 +95,12 @@ final class TriggerSession {
         return Future.join(reads).otherwiseEmpty();
     }
 
-    /** A job that the caller blocks is still triggered, so that it runs afterwards. */
+    /** Never fails. */
+private Future<?> markAwaited() {
+return Future.join(request.indexers().stream().filter(job -> !heldByCaller.containsKey(job)).map(transport::markAwaited).toList()).otherwiseEmpty();
+}
+
+/** A job that the caller blocks is still triggered, so that it runs afterwards. */
     private void prepareWait(String job) {
         TriggerRequest own = heldByCaller.containsKey(job)
                 ? new TriggerRequest(request.indexers(), request.id(), Optional.empty())

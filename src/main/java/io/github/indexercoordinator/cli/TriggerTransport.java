@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.lock.AwaitedByRun;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.History;
@@ -97,7 +98,12 @@ final class TriggerTransport {
                 : Future.failedFuture("the locks are in the node's memory");
     }
 
-    Future<TriggerState> state(String job) {
+    /** Lets the job start although a deployment is waiting for this command's caller. */
+Future<?> markAwaited(String job) {
+return status(job).compose(read -> AwaitedByRun.mark(servers().operations(), job));
+}
+
+Future<TriggerState> state(String job) {
         String path = "/api/indexers/" + job + "?triggerId=" + NodeClient.encode(request.id());
         return status(job)
                 .map(status -> TriggerState.of(

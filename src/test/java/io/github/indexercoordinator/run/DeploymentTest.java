@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.run;
 
+import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.lock.AwaitedByRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.ObservedFleet;
@@ -179,4 +181,20 @@ final class DeploymentTest {
 
         assertThat(shop.messages()).containsExactly("opened overdue late");
     }
+
+
+@Test
+void jobThatARunningJobWaitsForPassesAWaitingDeploymentOnce() throws Exception {
+ObservedFleet shop = new ObservedFleet(fleet, "indexers: { importer: {}, b: {} }");
+fleet.trigger("web1", "importer", "t1");
+shop.exec("--all");
+
+Eventually.answer(AwaitedByRun.mark(fleet.operations(), "b"));
+fleet.advanceSeconds(1);
+assertThat(fleet.trigger("web2", "b", "awaited")).startsWith("lock-won");
+fleet.exit(1, 0);
+fleet.advanceSeconds(30);
+
+assertThat(fleet.trigger("web2", "b", "later")).isEqualTo("queued deployment");
+}
 }

@@ -1,0 +1,26 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+
+/**
+ * Marks a job that a running job waits for with {@code trigger --wait}. A waiting deployment must not hold it back,
+ * because the deployment waits for that running job. The mark ends when the job's next run and its retries have ended.
+ */
+public final class AwaitedByRun {
+    /** Only its tag matters: the time at which it was set, which is comparable with fencing tokens. */
+    private static final LedgerField<Boolean> FIELD = new LedgerField<>("awaited", set -> new JsonObject(), json -> true);
+
+    private AwaitedByRun() {}
+
+    /** Call it before sending the trigger. */
+    public static Future<?> mark(LockOperations locks, String job) {
+        return locks.set(job, FIELD, true);
+    }
+
+    static boolean isMarked(Ledger ledger) {
+        return ledger.get(FIELD)
+                .filter(mark -> ledger.settled() <= mark.fence() || Retry.outstanding(ledger).isPresent())
+                .isPresent();
+    }
+}
