@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.run;
 
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.lock.AwaitedByRun;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -196,5 +197,18 @@ fleet.exit(1, 0);
 fleet.advanceSeconds(30);
 
 assertThat(fleet.trigger("web2", "b", "later")).isEqualTo("queued deployment");
+}
+
+
+@Test
+void failedDeploymentIsWrittenBackAfterADataLoss() throws Exception {
+ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
+shop.exec("--all").exit(1);
+fleet.advanceSeconds(30);
+
+fleet.store().forget();
+fleet.advanceSeconds(30);
+
+assertThat(new Deployment(shop.status(Deployment.LOCK)).newestFailure()).isPresent();
 }
 }

@@ -74,7 +74,7 @@ final class FleetPoller {
         settings = new SettingsExchange(sources.records());
         expectations = new Expectations(sources.records());
         jobs = new JobReader(sources.ledgers(), expectations, this::heartbeatIfDue);
-        sharedLocks = new SharedLockReader(sources.ledgers());
+        sharedLocks = new SharedLockReader(sources);
         self = new SelfReport(live.current().node(), node, stores);
         initialHash = live.current().hash();
         heartbeatAt = clock.now();

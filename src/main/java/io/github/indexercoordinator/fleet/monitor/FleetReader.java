@@ -79,7 +79,7 @@ public final class FleetReader {
 
     private Future<SharedLocks> readSharedLocks(List<JobStatus> jobs) {
         return jobs.stream().anyMatch(JobStatus::isCurrent)
-                ? new SharedLockReader(sources.ledgers()).read(jobs, Duration.ZERO)
+                ? new SharedLockReader(sources).read(jobs, Duration.ZERO)
                 : Future.succeededFuture(SharedLocks.UNKNOWN);
     }
 
