@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "resume",
         description =
-                "Resumes paused jobs, and names those that missed a trigger. Pending runs start within half of lock.ttl.")
+                "Resumes paused jobs, and names those that missed a trigger. Pending runs start at once, or without Redis within half of lock.ttl.")
 final class ResumeCommand extends Subcommand implements Callable<Integer> {
     @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to resume.")
     private List<String> indexers = List.of();

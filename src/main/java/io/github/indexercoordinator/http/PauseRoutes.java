@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import java.util.function.Supplier;
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.UnfitException;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@code PUT /api/pauses/{indexer}}: has an indexer start nothing on any node for a while; {@code DELETE}: ends that. Both may be
  * repeated.
  */
-public record PauseRoutes(KnownIndexers indexers, LockOperations locks) implements HttpRoutes {
+public record PauseRoutes(KnownIndexers indexers, LockOperations locks, Supplier<Future<Void>> wakeNodes) implements HttpRoutes {
     @Override
     public void mount(Router router) {
         router.put("/api/pauses/:indexer")
@@ -67,7 +68,7 @@ public record PauseRoutes(KnownIndexers indexers, LockOperations locks) implemen
     }
 
     private void answer(RoutingContext request, Future<LockOperations.Changed> change, String indexer) {
-        change.onSuccess(changed -> request.json(new JsonObject()
+        change.compose(changed -> wakeNodes.get().map(changed)).onSuccess(changed -> request.json(new JsonObject()
                         .put("indexer", indexer)
                         .put("paused", LockJson.pause(changed.after()))
                         .put(

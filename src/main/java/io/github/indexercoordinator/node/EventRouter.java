@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.event.redis.RereadNotice;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent;
@@ -111,7 +112,11 @@ final class EventRouter implements EventPublisher {
     /** Takes a message from the event channels. Any Redis client can send one, so it may be malformed or forged. */
     void received(JsonObject message) {
         outputRelays.forEach(relay -> relay.heard(message, history.outputs()::after));
-        Optional<CoordinatorEvent> parsed = EventReader.read(message).map(PublishedEvent::event);
+        if (RereadNotice.isIn(message)) {
+subscribers.ledgers().cache().invalidateAll();
+reconnected();
+}
+Optional<CoordinatorEvent> parsed = EventReader.read(message).map(PublishedEvent::event);
         parsed.ifPresent(subscribers.ledgers()::onEvent);
         history.recent().heard(message);
         parsed.ifPresent(event -> {

@@ -69,7 +69,7 @@ final class HttpApi {
                                 wallClock),
                         new IndexerRoutes(configuration.node(), jobs, locks, vertx.eventBus(), jobSettings),
                         new StatusRoutes(node.fleet.monitor(), node.magento::backlog, live.redactor()),
-                        new PauseRoutes(jobs, locks),
+                        new PauseRoutes(jobs, locks, node.stores.redis()::askNodesToReread),
                         new SilenceRoutes(new Silences(node.stores.records()), node.fleet.monitor()),
                         new LockRoutes(jobs, locks, revoker, node.events),
                         new CancelRoutes(jobs, new Canceller(locks, revoker), node.events),

@@ -179,4 +179,7 @@ public final class Servers {
     public Future<Void> close() {
         return Future.join(stores.close(), shop.close()).mapEmpty();
     }
+
+/** Has the nodes read a pause or resume at once. Never fails. */
+public Future<Void> askNodesToReread() { return stores().redis().askNodesToReread(); }
 }

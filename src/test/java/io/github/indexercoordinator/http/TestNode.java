@@ -109,7 +109,7 @@ final class TestNode implements Readiness {
                 new TriggerRoutes(new TriggerParser(indexers), router, rejections, this, () -> "made-id"),
                 new LockRoutes(indexers, operations, revoker, (event, announced) -> events.add(event)),
                 new CancelRoutes(indexers, new Canceller(operations, revoker), (event, announced) -> events.add(event)),
-                new PauseRoutes(indexers, operations),
+                new PauseRoutes(indexers, operations, Future::succeededFuture),
                 new DashboardRoutes(vertx, Version.uplot()),
                 overview(),
                 new IndexerRoutes(

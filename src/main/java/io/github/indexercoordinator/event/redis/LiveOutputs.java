@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * knows the run writes the answer to a key that lives for ten seconds. So nothing is sent unless somebody asks.
  */
 public final class LiveOutputs {
-    private static final String QUESTION = "output";
+    static final String QUESTION = "output";
     private static final int LOOKS = 20;
     private static final int BETWEEN_LOOKS_MS = 50;
 
