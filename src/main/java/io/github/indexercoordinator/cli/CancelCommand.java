@@ -58,11 +58,14 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
         if (result.droppedRetry()) {
             done.add("dropped the pending retry");
         }
-        return (done.isEmpty() ? "nothing to cancel" : String.join(", and ", done))
+        if (result.dismissedMissedRun()) {
+done.add("dismissed the run that it missed during a pause");
+}
+return (done.isEmpty() ? "nothing to cancel" : String.join(", and ", done))
                 + result.otherHolder()
                         .map(holder -> "; " + HolderText.who(holder)
-                                + " holds the lock for something other than this job's run."
-                                + " To revoke it: indexer-coordinator release " + job + " --force")
+                                + " holds the lock for something other than this job's run, such as a deployment."
++ " To stop that too: indexer-coordinator release " + job + " --force")
                         .orElse("");
     }
 }

@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Records that a pause has dropped a trigger. The record is outstanding until the job's next run starts. */
+/** Records that a pause has dropped a trigger. The record is outstanding until the job's next run or {@code cancel}. */
 public final class DroppedTrigger {
     private static final LedgerField<Instant> FIELD = new LedgerField<>(
             "dropped", at -> JsonObject.of("at", at.toEpochMilli()), json -> Instant.ofEpochMilli(json.getLong("at")));
@@ -15,7 +15,7 @@ public final class DroppedTrigger {
     public static Optional<Instant> outstanding(Ledger ledger) {
         return ledger.get(FIELD)
                 .map(LedgerField.Tagged::value)
-                .filter(at -> at.toEpochMilli() > RunStats.of(ledger).startedAt());
+                .filter(at -> at.toEpochMilli() > settledUntil(ledger));
     }
 
     /** Records a drop at a time in µs. An outstanding record stays, so a long pause causes one write. */
@@ -23,7 +23,9 @@ public final class DroppedTrigger {
         if (outstanding(ledger).isPresent()) {
             return ledger;
         }
-        long at = Math.max(clock / 1000, RunStats.of(ledger).startedAt() + 1);
+        long at = Math.max(clock / 1000, settledUntil(ledger) + 1);
         return ledger.withNewest(FIELD, clock, Instant.ofEpochMilli(at));
     }
+
+private static long settledUntil(Ledger ledger) { return Math.max(RunStats.of(ledger).startedAt(), Cancellation.lastTime(ledger).toEpochMilli()); }
 }

@@ -165,7 +165,7 @@ public record LockOperations(LockStores stores) {
 
     /** Drops a job's queued trigger and planned retry. A run in progress continues, but would not be repeated. */
     public Future<Changed> dropPending(String indexer, String by) {
-        return change(indexer, status -> Cancellation.dropPending(status.ledger(), by));
+        return change(indexer, status -> Cancellation.dropPending(status.ledger(), by, status.clock()));
     }
 
     /** Writes back what the stores have lost of a ledger. */

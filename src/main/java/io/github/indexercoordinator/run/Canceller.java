@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.run;
 
+import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -26,7 +27,7 @@ public record Canceller(LockOperations locks, Revoker revoker) {
     public record Result(
             Optional<Revoker.Answer> stopped,
             boolean droppedTrigger,
-            boolean droppedRetry,
+            boolean droppedRetry, boolean dismissedMissedRun,
             Optional<Holder> otherHolder,
             Map<String, String> unavailable) {}
 
@@ -63,6 +64,6 @@ public record Canceller(LockOperations locks, Revoker revoker) {
         boolean trigger = running ? before.ledger().queued() : before.ledger().owed();
         boolean retry =
                 !running && !trigger && Retry.outstanding(before.ledger()).isPresent();
-        return new Result(stopped, trigger, retry, holder.filter(held -> !held.revoked()), dropped.silent());
+        return new Result(stopped, trigger, retry, DroppedTrigger.outstanding(before.ledger()).isPresent(), holder.filter(held -> !held.revoked()), dropped.silent());
     }
 }

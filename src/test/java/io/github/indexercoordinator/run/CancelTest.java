@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.run;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.ObservedFleet;
@@ -83,4 +86,25 @@ final class CancelTest {
 
         assertThat(shop.messages()).isEmpty();
     }
+
+
+@ParameterizedTest
+@ValueSource(booleans = {false, true})
+void cancelledSlotIsNeitherMissedNorOverdue(boolean paused) throws Exception {
+ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { schedule: '5 1 * * *' } }");
+if (paused) {
+shop.pause("a", Duration.ofMinutes(7));
+}
+ExecProcess deployment = shop.exec("--all");
+fleet.advanceSeconds(300);
+fleet.trigger("web1", "a", "slot");
+fleet.advanceSeconds(60);
+
+assertThat(shop.cancel("a").dismissedMissedRun()).isEqualTo(paused);
+deployment.exit(0);
+fleet.advanceSeconds(1800);
+
+assertThat(fleet.runs()).isEmpty();
+assertThat(shop.problems()).isEmpty();
+}
 }

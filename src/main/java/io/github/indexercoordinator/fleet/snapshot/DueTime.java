@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet.snapshot;
 
+import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.lock.DroppedTrigger;
@@ -48,7 +49,7 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                 .filter(known -> known.changed() || runs.startedAt() == 0)
                 .map(known -> known.since().toEpochMilli())
                 .orElse(0L);
-        long from = Math.max(runs.startedAt(), configuredAt);
+        long from = Math.max(Math.max(runs.startedAt(), configuredAt), Cancellation.lastTime(ledger).toEpochMilli());
         if (from == 0) {
             return Optional.empty();
         }
