@@ -32,7 +32,7 @@ final class HolderText {
     }
 
     private static String lock(Holder holder) {
-        return holder.name().equals(Deployment.LOCK) ? "the deployment lock" : holder.name();
+        return holder.name().equals(Deployment.LOCK) ? "the lock of exec --all" : holder.name();
     }
 
     /** {@code ; its run 0123456789abcdef began 18 s ago}; nothing when it has no run. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.cli.RunRecords.State;
 import io.github.indexercoordinator.cli.TextTable.Cell;
 import io.github.indexercoordinator.config.Configuration;
@@ -110,7 +111,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
                         .put("outputTail", end.outputTail().orElse(null)));
         return json.put("repeatedBy", run.repeatedBy().orElse(null))
                 .put("state", state.label())
-                .put("kind", run.kind().name().toLowerCase(Locale.ROOT));
+                .put("kind", run.kind().label()).put("scope", RunKind.toJson(run.identity().source()).getValue("scope"));
     }
 
     private List<String> table(List<RecordedRun> runs, RunRecords records) {
@@ -121,7 +122,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
         table.head("STARTED", "JOB", "NODE", "TOOK", "RUN", "RESULT");
         runs.forEach(run -> table.row(
                 Cell.plain(EventText.SECOND.format(run.startedAt().atZone(ZoneId.systemDefault()))),
-                Cell.plain(run.job()),
+                Cell.plain(run.kind() == RunKind.DEPLOYMENT ? "(all)" : run.job()),
                 Cell.plain(run.node()),
                 Cell.plain(run.end().map(end -> TimeText.fine(end.duration())).orElse("-")),
                 Cell.plain(run.id()),
