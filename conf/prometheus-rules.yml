@@ -13,7 +13,7 @@ groups:
 
       - alert: IndexerProblem
         # The problems that status lists. The delay covers a rolling reload. The excluded kinds have faster alerts.
-        expr: max by (kind) (indexer_problems{kind!~"node-gone|store-down"}) > 0
+        expr: max by (kind) (indexer_problems{kind!~"node-gone|too-few-nodes|store-down"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -48,6 +48,14 @@ groups:
         annotations:
           summary: "Nodes that are gone: {{ $value }}"
           description: "For their names: indexer-coordinator status"
+
+      - alert: IndexerTooFewNodes
+        # With minNodes, this replaces IndexerNodeGone. The problem already allows for two minutes.
+        expr: max(indexer_problems{kind="too-few-nodes"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Fewer nodes are running than minNodes requires"
+          description: "For the missing nodes: indexer-coordinator status"
 
       - alert: IndexerGivenUp
         expr: >-

@@ -14,7 +14,10 @@ tests:
       - { series: 'indexer_lock_skipped_total{indexer="price",reason="given-up",instance="web1"}', values: '_x20 1x40' }
       - { series: 'indexer_run_seconds_count{indexer="stock",outcome="failed",instance="web1"}', values: '_x10 2x50' }
       - { series: 'indexer_nodes_gone{instance="web1"}', values: '0x10 1x50' }
+      - { series: 'indexer_problems{kind="too-few-nodes",instance="web1"}', values: '0x10 1x50' }
     alert_rule_test:
+      - { eval_time: 10m, alertname: IndexerTooFewNodes, exp_alerts: [] }
+      - { eval_time: 12m, alertname: IndexerTooFewNodes, exp_alerts: [{ exp_labels: { severity: critical }, exp_annotations: { summary: "Fewer nodes are running than minNodes requires", description: "For the missing nodes: indexer-coordinator status" } }] }
       - { eval_time: 10m, alertname: IndexerNodeGone, exp_alerts: [] }
       - { eval_time: 15m, alertname: IndexerNodeGone, exp_alerts: [{ exp_labels: { severity: critical }, exp_annotations: { summary: "Nodes that are gone: 1", description: "For their names: indexer-coordinator status" } }] }
       - { eval_time: 25m, alertname: IndexerLockLost, exp_alerts: [{ exp_labels: { severity: warning, indexer: price, cause: taken }, exp_annotations: { summary: "price lost its lock during a run (taken)", description: "The run was stopped. Check the lock stores, then run: indexer-coordinator status price" } }] }

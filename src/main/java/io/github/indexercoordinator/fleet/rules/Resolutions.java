@@ -46,7 +46,10 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         if (OF_A_NODE.contains(kind)) {
             return isLive(ended.subject()) ? Resolution.RECOVERED : Resolution.REMOVED;
         }
-        if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB.contains(kind)) {
+        if (kind.equals(TooFewNodesRule.KIND)) {
+return TooFewNodesRule.hasSameMinimum(ended, fleet) ? Resolution.RECOVERED : Resolution.REMOVED;
+}
+if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB.contains(kind)) {
             return Resolution.RECOVERED;
         }
         Optional<JobStatus> job = fleet.jobs().stream()

@@ -46,14 +46,19 @@ final class TooFewNodesRule extends NodeRule {
         Problem problem = Problem.critical(
                 KIND,
                 SUBJECT,
-                "Only " + nodes.live().size() + " of " + wanted + " nodes (minNodes) "
+                "Only " + nodes.live().size() + ofMinimum(fleet)
                         + (nodes.live().size() == 1 ? "is" : "are") + " running"
                         + (names.isEmpty() ? "" : "; last to leave: " + names),
                 "On the missing servers: systemctl status indexer-coordinator. If the fleet is smaller now, lower minNodes");
         findings.report(since.map(problem::withSince).orElse(problem));
     }
 
-    /** The newest first. The shortage started with the last of them. */
+    /** False if the problem was found before a change of {@code minNodes}. */
+static boolean hasSameMinimum(Problem problem, FleetSnapshot fleet) { return problem.summary().contains(ofMinimum(fleet)); }
+
+private static String ofMinimum(FleetSnapshot fleet) { return " of " + fleet.configuration().minNodes() + " nodes (minNodes) "; }
+
+/** The newest first. The shortage started with the last of them. */
     private static List<Map.Entry<String, Instant>> lastDepartures(Membership nodes, int count) {
         Map<String, Instant> departures = new HashMap<>(nodes.stopped());
         nodes.gone().forEach(node -> departures.put(node.name(), node.seenAt()));
