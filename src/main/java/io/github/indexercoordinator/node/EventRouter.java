@@ -114,7 +114,7 @@ final class EventRouter implements EventPublisher {
         outputRelays.forEach(relay -> relay.heard(message, history.outputs()::after));
         if (RereadNotice.isIn(message)) {
 subscribers.ledgers().cache().invalidateAll();
-reconnected();
+IndexerVerticle.ledgersChanged(vertx.eventBus());
 }
 Optional<CoordinatorEvent> parsed = EventReader.read(message).map(PublishedEvent::event);
         parsed.ifPresent(subscribers.ledgers()::onEvent);

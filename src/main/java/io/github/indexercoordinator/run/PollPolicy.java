@@ -94,7 +94,9 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents, b
         };
     }
 
-    /** A starving job reserves its groups only when it polls. */
+    Poll afterOperatorsChange() { return Poll.within(Duration.ZERO, LOCK_JITTER_MS); }
+
+/** A starving job reserves its groups only when it polls. */
     Poll atNextReservation(Duration startsIn) {
         return Poll.within(startsIn, LOCK_JITTER_MS);
     }

@@ -66,7 +66,24 @@ final class LostWorkIT extends InstalledFleetSite {
         assertThat(fleet.journal()).containsExactly("paused", "resumed");
     }
 
-    private boolean isPausedInRedis(String job) throws Exception {
+    @Test
+void nodeReadsAResumeWithoutWaitingForItsNextPoll() throws Exception {
+fleet.define("backup", "ttl: 20m");
+fleet.start(Setup.REDIS, 1);
+InstalledFleet.Call holder = fleet.socketCommand("exec backup -- sh -c 'echo held; until test -e go; do sleep 0.1; done'");
+holder.awaitOutput("held");
+assertThat(fleet.trigger("backup", "queued").getString("event")).isEqualTo("queued");
+fleet.operate("pause", "backup");
+Files.createFile(fleet.file("go"));
+assertThat(holder.awaitExit(0)).contains("held");
+assertThat(fleet.trigger("backup", "dropped").getString("reason")).isEqualTo("paused");
+
+fleet.operate("resume", "backup");
+
+fleet.awaitDone("backup", "queued");
+}
+
+private boolean isPausedInRedis(String job) throws Exception {
         return fleet.stores
                 .redisServer()
                 .ask("HGET", "{indexer_lock:" + job + "}:ledger", "ledger")
