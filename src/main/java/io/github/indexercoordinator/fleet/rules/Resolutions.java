@@ -76,12 +76,24 @@ if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB
                         && failure.runId().equals(ended.notes().runId()))
                 .findFirst();
         if (onOneNode.isPresent()) { // The job has not succeeded on that node since.
-            return isLive(onOneNode.get().node()) ? Resolution.EXPIRED : Resolution.REMOVED;
-        }
+            return ofFailureOn(onOneNode.get().node(), job);
+}
+if (ended.kind().equals("failing")) { // Only a later success clears a failure, unless a store has lost it.
+return job.runs().endedAt() > sinceMillis(ended) ? Resolution.RECOVERED : Resolution.EXPIRED;
+}
         return hasSucceededSince(ended, job) ? Resolution.RECOVERED : Resolution.REMOVED;
     }
 
-    private Resolution ofWait(Problem ended, JobStatus job) {
+    private Resolution ofFailureOn(String node, JobStatus job) {
+boolean canStartAgain = fleet.liveNodes().stream().filter(member -> member.name().equals(node)).flatMap(member -> member.report().stream())
+.anyMatch(report -> "".equals(report.startFaults().get(job.name())));
+if (canStartAgain) {
+return Resolution.RECOVERED;
+}
+return isLive(node) ? Resolution.EXPIRED : Resolution.REMOVED;
+}
+
+private Resolution ofWait(Problem ended, JobStatus job) {
         boolean hasStarted = job.lock().currentRun().isPresent() || job.runs().startedAt() >= sinceMillis(ended);
         if (has(job.name(), OF_A_RESULT) || (!hasStarted && has(job.name(), OF_A_WAIT))) {
             return Resolution.REPLACED;
@@ -103,9 +115,7 @@ if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB
     private static boolean hasSucceededSince(Problem ended, JobStatus job) {
         RunInfo last = job.lastRun();
         boolean wasHung = ended.kind().equals(HungRule.KIND);
-        // A failure is cleared only by a success, whichever run or lock has followed that.
-        return ended.kind().equals("failing")
-                || job.runs().succeededAt() >= sinceMillis(ended)
+        return job.runs().succeededAt() >= sinceMillis(ended)
                 || (succeeded(last) && (wasHung ? last.startedAt() == sinceMillis(ended) : last.countsAsResult()));
     }
 

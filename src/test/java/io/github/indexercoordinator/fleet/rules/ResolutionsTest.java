@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet.rules;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.fleet.Problem;
@@ -70,4 +71,14 @@ final class ResolutionsTest {
                         .map(key -> report.resolutions().apply(Problem.warning(key[0], key[1], "text", ""))))
                 .containsExactly(Resolution.REMOVED, Resolution.REMOVED, Resolution.REMOVED, Resolution.RECOVERED);
     }
+
+
+@Test
+void failureThatAStoreHasLostIsNotRecovered() throws Exception {
+SnapshotBuilder fleet = new SnapshotBuilder("");
+fleet.ran("web1", "cli", "succeeded", Duration.ofHours(1));
+Problem lost = Problem.critical("failing", "price", "price failed", "").withSince(SnapshotBuilder.NOW.minusSeconds(60));
+
+assertThat(fleet.report().resolutions().apply(lost)).isEqualTo(Resolution.EXPIRED);
+}
 }
