@@ -59,13 +59,13 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
             done.add("dropped the pending retry");
         }
         if (result.dismissedMissedRun()) {
-done.add("dismissed the run that it missed during a pause");
-}
-return (done.isEmpty() ? "nothing to cancel" : String.join(", and ", done))
+            done.add("dismissed the run that it missed during a pause");
+        }
+        return (done.isEmpty() ? "nothing to cancel" : String.join(", and ", done))
                 + result.otherHolder()
                         .map(holder -> "; " + HolderText.who(holder)
                                 + " holds the lock for something other than this job's run, such as a deployment."
-+ " To stop that too: indexer-coordinator release " + job + " --force")
+                                + " To stop that too: indexer-coordinator release " + job + " --force")
                         .orElse("");
     }
 }

@@ -85,8 +85,8 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
                                 .map(name -> change.apply(servers.operations(), name))
                                 .toList())
                         .map(done -> done.<Changed>list())));
-}
-var unused = session.ask(servers -> servers.askNodesToReread().map(true));
+            }
+            var unused = session.ask(servers -> servers.askNodesToReread().map(true));
         }
         Map<String, String> silent = new LinkedHashMap<>();
         changed.forEach(each -> silent.putAll(each.silent()));

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.cli.RunRecords.State;
 import io.github.indexercoordinator.cli.TextTable.Cell;
 import io.github.indexercoordinator.config.Configuration;
@@ -10,13 +9,13 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.RunHistory.RecordedRun;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -111,7 +110,8 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
                         .put("outputTail", end.outputTail().orElse(null)));
         return json.put("repeatedBy", run.repeatedBy().orElse(null))
                 .put("state", state.label())
-                .put("kind", run.kind().label()).put("scope", RunKind.toJson(run.identity().source()).getValue("scope"));
+                .put("kind", run.kind().label())
+                .put("scope", RunKind.toJson(run.identity().source()).getValue("scope"));
     }
 
     private List<String> table(List<RecordedRun> runs, RunRecords records) {

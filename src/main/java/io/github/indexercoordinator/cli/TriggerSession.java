@@ -96,11 +96,15 @@ final class TriggerSession {
     }
 
     /** Never fails. */
-private Future<?> markAwaited() {
-return Future.join(request.indexers().stream().filter(job -> !heldByCaller.containsKey(job)).map(transport::markAwaited).toList()).otherwiseEmpty();
-}
+    private Future<?> markAwaited() {
+        return Future.join(request.indexers().stream()
+                        .filter(job -> !heldByCaller.containsKey(job))
+                        .map(transport::markAwaited)
+                        .toList())
+                .otherwiseEmpty();
+    }
 
-/** A job that the caller blocks is still triggered, so that it runs afterwards. */
+    /** A job that the caller blocks is still triggered, so that it runs afterwards. */
     private void prepareWait(String job) {
         TriggerRequest own = heldByCaller.containsKey(job)
                 ? new TriggerRequest(request.indexers(), request.id(), Optional.empty())

@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.lock.AwaitedByRun;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.link.RedisLink;
+import io.github.indexercoordinator.lock.AwaitedByRun;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.time.BootClock;
@@ -99,11 +99,11 @@ final class TriggerTransport {
     }
 
     /** Lets the job start although a deployment is waiting for this command's caller. */
-Future<?> markAwaited(String job) {
-return status(job).compose(read -> AwaitedByRun.mark(servers().operations(), job));
-}
+    Future<?> markAwaited(String job) {
+        return status(job).compose(read -> AwaitedByRun.mark(servers().operations(), job));
+    }
 
-Future<TriggerState> state(String job) {
+    Future<TriggerState> state(String job) {
         String path = "/api/indexers/" + job + "?triggerId=" + NodeClient.encode(request.id());
         return status(job)
                 .map(status -> TriggerState.of(

@@ -52,7 +52,7 @@ public final class NodeChecks {
     /** The exit code describes the installation, so a failing job or a node that has yet to start only warns. */
     private static Finding finding(Problem problem, FleetSnapshot fleet) {
         String what = problem.summary() + " [" + problem.kind() + (problem.isSilenced() ? ", silenced]" : "]");
-if (fleet.configuration().indexers().containsKey(problem.subject())) {
+        if (fleet.configuration().indexers().containsKey(problem.subject())) {
             return Finding.warning("jobs", what, problem.remedy());
         }
         if (fleet.stores().stream().anyMatch(store -> store.name().equals(problem.subject()))) {

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.http;
 
-import java.util.function.Supplier;
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.UnfitException;
@@ -19,13 +18,15 @@ import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.HttpException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code PUT /api/pauses/{indexer}}: has an indexer start nothing on any node for a while; {@code DELETE}: ends that. Both may be
  * repeated.
  */
-public record PauseRoutes(KnownIndexers indexers, LockOperations locks, Supplier<Future<Void>> wakeNodes) implements HttpRoutes {
+public record PauseRoutes(KnownIndexers indexers, LockOperations locks, Supplier<Future<Void>> wakeNodes)
+        implements HttpRoutes {
     @Override
     public void mount(Router router) {
         router.put("/api/pauses/:indexer")
@@ -68,7 +69,8 @@ public record PauseRoutes(KnownIndexers indexers, LockOperations locks, Supplier
     }
 
     private void answer(RoutingContext request, Future<LockOperations.Changed> change, String indexer) {
-        change.compose(changed -> wakeNodes.get().map(changed)).onSuccess(changed -> request.json(new JsonObject()
+        change.compose(changed -> wakeNodes.get().map(changed))
+                .onSuccess(changed -> request.json(new JsonObject()
                         .put("indexer", indexer)
                         .put("paused", LockJson.pause(changed.after()))
                         .put(

@@ -9,7 +9,8 @@ import io.vertx.core.json.JsonObject;
  */
 public final class AwaitedByRun {
     /** Only its tag matters: the time at which it was set, which is comparable with fencing tokens. */
-    private static final LedgerField<Boolean> FIELD = new LedgerField<>("awaited", set -> new JsonObject(), json -> true);
+    private static final LedgerField<Boolean> FIELD =
+            new LedgerField<>("awaited", set -> new JsonObject(), json -> true);
 
     private AwaitedByRun() {}
 
@@ -20,7 +21,8 @@ public final class AwaitedByRun {
 
     static boolean isMarked(Ledger ledger) {
         return ledger.get(FIELD)
-                .filter(mark -> ledger.settled() <= mark.fence() || Retry.outstanding(ledger).isPresent())
+                .filter(mark -> ledger.settled() <= mark.fence()
+                        || Retry.outstanding(ledger).isPresent())
                 .isPresent();
     }
 }

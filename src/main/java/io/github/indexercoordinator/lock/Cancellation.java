@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.lock;
 
-import java.time.Instant;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -16,19 +16,27 @@ public record Cancellation(long above, String by) {
             value -> JsonObject.of("above", value.above, "by", value.by),
             json -> new Cancellation(json.getLong("above"), json.getString("by", "")));
 
-    private static final LedgerField<Instant> TIME = new LedgerField<>("cancelledAt", at -> JsonObject.of("at", at.toEpochMilli()), json -> Instant.ofEpochMilli(json.getLong("at")));
+    private static final LedgerField<Instant> TIME = new LedgerField<>(
+            "cancelledAt",
+            at -> JsonObject.of("at", at.toEpochMilli()),
+            json -> Instant.ofEpochMilli(json.getLong("at")));
 
-/** When an operator last cancelled anything. The runs that were due until then are no longer expected. */
-public static Instant lastTime(Ledger ledger) { return ledger.get(TIME).map(LedgerField.Tagged::value).orElse(Instant.EPOCH); }
+    /** When an operator last cancelled anything. The runs that were due until then are no longer expected. */
+    public static Instant lastTime(Ledger ledger) {
+        return ledger.get(TIME).map(LedgerField.Tagged::value).orElse(Instant.EPOCH);
+    }
 
-/** Settles the current run, the queued trigger, the planned retry and a missed run, at a time in µs. */
-static Ledger dropPending(Ledger ledger, String by, long clock) {
+    /** Settles the current run, the queued trigger, the planned retry and a missed run, at a time in µs. */
+    static Ledger dropPending(Ledger ledger, String by, long clock) {
         // A retry is outstanding only while its failed run is the newest settled one.
         long upTo = Math.max(
                 ledger.wanted(), ledger.settled() + (Retry.outstanding(ledger).isPresent() ? 1 : 0));
         boolean pending = upTo > ledger.settled();
-Ledger settled = pending ? ledger.cancelledUpTo(upTo).with(FIELD, upTo, new Cancellation(ledger.settled(), by)) : ledger;
-return pending || DroppedTrigger.outstanding(ledger).isPresent() ? settled.withNewest(TIME, clock, Instant.ofEpochMilli(clock / 1000)) : ledger;
+        Ledger settled =
+                pending ? ledger.cancelledUpTo(upTo).with(FIELD, upTo, new Cancellation(ledger.settled(), by)) : ledger;
+        return pending || DroppedTrigger.outstanding(ledger).isPresent()
+                ? settled.withNewest(TIME, clock, Instant.ofEpochMilli(clock / 1000))
+                : ledger;
     }
 
     /** Who cancelled the trigger that wanted this fencing token. */

@@ -13,9 +13,7 @@ public final class DroppedTrigger {
 
     /** When a pause first dropped a trigger since the job's last run started. */
     public static Optional<Instant> outstanding(Ledger ledger) {
-        return ledger.get(FIELD)
-                .map(LedgerField.Tagged::value)
-                .filter(at -> at.toEpochMilli() > settledUntil(ledger));
+        return ledger.get(FIELD).map(LedgerField.Tagged::value).filter(at -> at.toEpochMilli() > settledUntil(ledger));
     }
 
     /** Records a drop at a time in µs. An outstanding record stays, so a long pause causes one write. */
@@ -27,5 +25,8 @@ public final class DroppedTrigger {
         return ledger.withNewest(FIELD, clock, Instant.ofEpochMilli(at));
     }
 
-private static long settledUntil(Ledger ledger) { return Math.max(RunStats.of(ledger).startedAt(), Cancellation.lastTime(ledger).toEpochMilli()); }
+    private static long settledUntil(Ledger ledger) {
+        return Math.max(
+                RunStats.of(ledger).startedAt(), Cancellation.lastTime(ledger).toEpochMilli());
+    }
 }

@@ -169,9 +169,11 @@ public record LockOperations(LockStores stores) {
     }
 
     /** Writes back what the stores have lost of a ledger. */
-public Future<Changed> restore(String name, Ledger known) { return change(name, status -> known); }
+    public Future<Changed> restore(String name, Ledger known) {
+        return change(name, status -> known);
+    }
 
-/** Sets a ledger field that belongs to no run. The newest write wins. */
+    /** Sets a ledger field that belongs to no run. The newest write wins. */
     public <T> Future<Changed> set(String indexer, LedgerField<T> field, T value) {
         return change(indexer, status -> status.ledger().withNewest(field, status.clock(), value));
     }

@@ -31,7 +31,7 @@ record Obstacles(
         List<Holder> ofJob = new ArrayList<>();
         List<Holder> ofOthers = new ArrayList<>();
         boolean awaited = copies.values().stream().map(Copy::ledger).anyMatch(AwaitedByRun::isMarked);
-boolean heldBack = false;
+        boolean heldBack = false;
         Set<LockStore> ours = new HashSet<>();
         for (Map.Entry<LockStore, View> view : views.entrySet()) {
             LockStore store = view.getKey();
@@ -40,7 +40,9 @@ boolean heldBack = false;
                 Lock lock = locks.get(i);
                 if (lock.owner().equals(token)) {
                     ours.add(store);
-                } else if (!lock.owner().isEmpty() && !lock.owner().equals(Reservation.ownerFor(names.get(0))) && !(awaited && names.get(i).equals(Reservation.FLEET))) {
+                } else if (!lock.owner().isEmpty()
+                        && !lock.owner().equals(Reservation.ownerFor(names.get(0)))
+                        && !(awaited && names.get(i).equals(Reservation.FLEET))) {
                     Ledger ledger =
                             i == 0 ? copies.getOrDefault(store, Copy.NONE).ledger() : Ledger.NONE;
                     (i == 0 ? ofJob : ofOthers)

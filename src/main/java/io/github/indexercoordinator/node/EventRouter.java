@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.node;
 
-import io.github.indexercoordinator.event.redis.RereadNotice;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent;
@@ -15,6 +14,7 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.redis.LiveOutputs;
 import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
+import io.github.indexercoordinator.event.redis.RereadNotice;
 import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.link.RedisLink;
@@ -113,10 +113,10 @@ final class EventRouter implements EventPublisher {
     void received(JsonObject message) {
         outputRelays.forEach(relay -> relay.heard(message, history.outputs()::after));
         if (RereadNotice.isIn(message)) {
-subscribers.ledgers().cache().invalidateAll();
-IndexerVerticle.ledgersChanged(vertx.eventBus());
-}
-Optional<CoordinatorEvent> parsed = EventReader.read(message).map(PublishedEvent::event);
+            subscribers.ledgers().cache().invalidateAll();
+            IndexerVerticle.ledgersChanged(vertx.eventBus());
+        }
+        Optional<CoordinatorEvent> parsed = EventReader.read(message).map(PublishedEvent::event);
         parsed.ifPresent(subscribers.ledgers()::onEvent);
         history.recent().heard(message);
         parsed.ifPresent(event -> {

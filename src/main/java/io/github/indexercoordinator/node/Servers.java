@@ -180,6 +180,8 @@ public final class Servers {
         return Future.join(stores.close(), shop.close()).mapEmpty();
     }
 
-/** Has the nodes read a pause or resume at once. Never fails. */
-public Future<Void> askNodesToReread() { return stores().redis().askNodesToReread(); }
+    /** Has the nodes read a pause or resume at once. Never fails. */
+    public Future<Void> askNodesToReread() {
+        return stores().redis().askNodesToReread();
+    }
 }

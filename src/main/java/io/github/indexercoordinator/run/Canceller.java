@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.run;
 
-import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Changed;
@@ -27,7 +27,8 @@ public record Canceller(LockOperations locks, Revoker revoker) {
     public record Result(
             Optional<Revoker.Answer> stopped,
             boolean droppedTrigger,
-            boolean droppedRetry, boolean dismissedMissedRun,
+            boolean droppedRetry,
+            boolean dismissedMissedRun,
             Optional<Holder> otherHolder,
             Map<String, String> unavailable) {}
 
@@ -64,6 +65,12 @@ public record Canceller(LockOperations locks, Revoker revoker) {
         boolean trigger = running ? before.ledger().queued() : before.ledger().owed();
         boolean retry =
                 !running && !trigger && Retry.outstanding(before.ledger()).isPresent();
-        return new Result(stopped, trigger, retry, DroppedTrigger.outstanding(before.ledger()).isPresent(), holder.filter(held -> !held.revoked()), dropped.silent());
+        return new Result(
+                stopped,
+                trigger,
+                retry,
+                DroppedTrigger.outstanding(before.ledger()).isPresent(),
+                holder.filter(held -> !held.revoked()),
+                dropped.silent());
     }
 }

@@ -25,7 +25,7 @@ public final class IndexerVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(IndexerVerticle.class);
     private static final String STOP_NOW = "indexer.stop-now";
     private static final String MISSED = "indexer.missed";
-private static final String CHANGED = "indexer.ledgers-changed";
+    private static final String CHANGED = "indexer.ledgers-changed";
 
     private final IndexerSettings settings;
     private final RunResources resources;
@@ -50,9 +50,11 @@ private static final String CHANGED = "indexer.ledgers-changed";
     }
 
     /** Has the jobs of this JVM read their ledgers, because an operator has changed some. */
-public static void ledgersChanged(EventBus eventBus) { eventBus.publish(CHANGED, ""); }
+    public static void ledgersChanged(EventBus eventBus) {
+        eventBus.publish(CHANGED, "");
+    }
 
-/** Tells an indexer of this JVM an event of some node that concerns one of its locks. */
+    /** Tells an indexer of this JVM an event of some node that concerns one of its locks. */
     public static void heard(EventBus eventBus, String indexer, JsonObject event) {
         eventBus.publish(heardAddress(indexer), event);
     }
@@ -77,7 +79,7 @@ public static void ledgersChanged(EventBus eventBus) { eventBus.publish(CHANGED,
         bus.<JsonObject>localConsumer(heardAddress(settings.id()), event -> made.onEvent(event.body()));
         bus.localConsumer(MISSED, gap -> made.onReconnected());
         bus.localConsumer(CHANGED, notice -> made.onLedgerChanged());
-bus.localConsumer(STOP_NOW, now -> made.interrupt());
+        bus.localConsumer(STOP_NOW, now -> made.interrupt());
         made.start();
         return Future.succeededFuture();
     }

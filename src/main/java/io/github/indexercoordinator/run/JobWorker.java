@@ -321,13 +321,13 @@ public final class JobWorker {
     }
 
     /** Polls soon, unless the node is new and still gives the holders time to restore their locks. */
-public void onLedgerChanged() {
-if (raceState != RaceState.NONE_YET) {
-polls.schedule(PollPolicy::afterOperatorsChange);
-}
-}
+    public void onLedgerChanged() {
+        if (raceState != RaceState.NONE_YET) {
+            polls.schedule(PollPolicy::afterOperatorsChange);
+        }
+    }
 
-private static boolean isForOtherNodes(Queued queued) {
+    private static boolean isForOtherNodes(Queued queued) {
         return queued.reason() == QueueReason.MAX_RUNS || queued.reason() == QueueReason.DRAINING;
     }
 

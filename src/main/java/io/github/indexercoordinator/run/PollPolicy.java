@@ -94,9 +94,11 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents, b
         };
     }
 
-    Poll afterOperatorsChange() { return Poll.within(Duration.ZERO, LOCK_JITTER_MS); }
+    Poll afterOperatorsChange() {
+        return Poll.within(Duration.ZERO, LOCK_JITTER_MS);
+    }
 
-/** A starving job reserves its groups only when it polls. */
+    /** A starving job reserves its groups only when it polls. */
     Poll atNextReservation(Duration startsIn) {
         return Poll.within(startsIn, LOCK_JITTER_MS);
     }

@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.store;
 
-import io.github.indexercoordinator.event.redis.RereadNotice;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.event.redis.EventNames;
+import io.github.indexercoordinator.event.redis.RereadNotice;
 import io.github.indexercoordinator.link.HealthCheck;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.LinkListener;
@@ -142,11 +142,15 @@ public final class RedisConnections {
     }
 
     /** Publishes a {@link RereadNotice}. Never fails: without it, the nodes read the change at their next poll. */
-public Future<Void> askNodesToReread() {
-return any().filter(RedisLink::isUp).map(redis -> redis.send(RereadNotice.publish(eventNames())).otherwiseEmpty().<Void>mapEmpty()).orElseGet(Future::succeededFuture);
-}
+    public Future<Void> askNodesToReread() {
+        return any().filter(RedisLink::isUp)
+                .map(redis -> redis.send(RereadNotice.publish(eventNames()))
+                        .otherwiseEmpty()
+                        .<Void>mapEmpty())
+                .orElseGet(Future::succeededFuture);
+    }
 
-/** Whether at least one server is configured and not known to be down. */
+    /** Whether at least one server is configured and not known to be down. */
     public boolean responds() {
         return servers.stream().anyMatch(server -> !health.silent(server.name()));
     }

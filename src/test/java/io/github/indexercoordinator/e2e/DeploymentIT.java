@@ -120,20 +120,20 @@ final class DeploymentIT extends InstalledFleetSite {
         return fleet.lock(job).getJsonObject("paused");
     }
 
+    @Test
+    void lockHolderThatWaitsForAJobDoesNotDeadlockWithADeployment() throws Exception {
+        fleet.define("import", "");
+        fleet.define("reindex", "");
+        fleet.start(Setup.REDIS, 1);
+        InstalledFleet.Call importer = fleet.command(
+                "exec import -- sh -c 'echo held; until test -e go; do sleep 0.1; done;  indexer-coordinator trigger --wait reindex'");
+        importer.awaitOutput("held");
+        InstalledFleet.Call deployment = fleet.command("exec --all --wait=20m -- echo deployed");
+        deployment.awaitOutput("waiting for import");
 
-@Test
-void lockHolderThatWaitsForAJobDoesNotDeadlockWithADeployment() throws Exception {
-fleet.define("import", "");
-fleet.define("reindex", "");
-fleet.start(Setup.REDIS, 1);
-InstalledFleet.Call importer = fleet.command("exec import -- sh -c 'echo held; until test -e go; do sleep 0.1; done;  indexer-coordinator trigger --wait reindex'");
-importer.awaitOutput("held");
-InstalledFleet.Call deployment = fleet.command("exec --all --wait=20m -- echo deployed");
-deployment.awaitOutput("waiting for import");
+        Files.createFile(fleet.file("go"));
 
-Files.createFile(fleet.file("go"));
-
-assertThat(importer.awaitExit(0)).contains("succeeded");
-assertThat(deployment.awaitExit(0)).contains("deployed");
-}
+        assertThat(importer.awaitExit(0)).contains("succeeded");
+        assertThat(deployment.awaitExit(0)).contains("deployed");
+    }
 }

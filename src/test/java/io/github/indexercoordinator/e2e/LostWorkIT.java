@@ -67,23 +67,24 @@ final class LostWorkIT extends InstalledFleetSite {
     }
 
     @Test
-void nodeReadsAResumeWithoutWaitingForItsNextPoll() throws Exception {
-fleet.define("backup", "ttl: 20m");
-fleet.start(Setup.REDIS, 1);
-InstalledFleet.Call holder = fleet.socketCommand("exec backup -- sh -c 'echo held; until test -e go; do sleep 0.1; done'");
-holder.awaitOutput("held");
-assertThat(fleet.trigger("backup", "queued").getString("event")).isEqualTo("queued");
-fleet.operate("pause", "backup");
-Files.createFile(fleet.file("go"));
-assertThat(holder.awaitExit(0)).contains("held");
-assertThat(fleet.trigger("backup", "dropped").getString("reason")).isEqualTo("paused");
+    void nodeReadsAResumeWithoutWaitingForItsNextPoll() throws Exception {
+        fleet.define("backup", "ttl: 20m");
+        fleet.start(Setup.REDIS, 1);
+        InstalledFleet.Call holder =
+                fleet.socketCommand("exec backup -- sh -c 'echo held; until test -e go; do sleep 0.1; done'");
+        holder.awaitOutput("held");
+        assertThat(fleet.trigger("backup", "queued").getString("event")).isEqualTo("queued");
+        fleet.operate("pause", "backup");
+        Files.createFile(fleet.file("go"));
+        assertThat(holder.awaitExit(0)).contains("held");
+        assertThat(fleet.trigger("backup", "dropped").getString("reason")).isEqualTo("paused");
 
-fleet.operate("resume", "backup");
+        fleet.operate("resume", "backup");
 
-fleet.awaitDone("backup", "queued");
-}
+        fleet.awaitDone("backup", "queued");
+    }
 
-private boolean isPausedInRedis(String job) throws Exception {
+    private boolean isPausedInRedis(String job) throws Exception {
         return fleet.stores
                 .redisServer()
                 .ask("HGET", "{indexer_lock:" + job + "}:ledger", "ledger")

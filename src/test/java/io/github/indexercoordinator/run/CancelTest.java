@@ -1,16 +1,16 @@
 package io.github.indexercoordinator.run;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code cancel} stops the current run, and drops the queued trigger and the retry. */
 final class CancelTest {
@@ -87,24 +87,23 @@ final class CancelTest {
         assertThat(shop.messages()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cancelledSlotIsNeitherMissedNorOverdue(boolean paused) throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { schedule: '5 1 * * *' } }");
+        if (paused) {
+            shop.pause("a", Duration.ofMinutes(7));
+        }
+        ExecProcess deployment = shop.exec("--all");
+        fleet.advanceSeconds(300);
+        fleet.trigger("web1", "a", "slot");
+        fleet.advanceSeconds(60);
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void cancelledSlotIsNeitherMissedNorOverdue(boolean paused) throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { schedule: '5 1 * * *' } }");
-if (paused) {
-shop.pause("a", Duration.ofMinutes(7));
-}
-ExecProcess deployment = shop.exec("--all");
-fleet.advanceSeconds(300);
-fleet.trigger("web1", "a", "slot");
-fleet.advanceSeconds(60);
+        assertThat(shop.cancel("a").dismissedMissedRun()).isEqualTo(paused);
+        deployment.exit(0);
+        fleet.advanceSeconds(1800);
 
-assertThat(shop.cancel("a").dismissedMissedRun()).isEqualTo(paused);
-deployment.exit(0);
-fleet.advanceSeconds(1800);
-
-assertThat(fleet.runs()).isEmpty();
-assertThat(shop.problems()).isEmpty();
-}
+        assertThat(fleet.runs()).isEmpty();
+        assertThat(shop.problems()).isEmpty();
+    }
 }

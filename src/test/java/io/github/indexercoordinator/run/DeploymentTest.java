@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.run;
 
-import io.github.indexercoordinator.lock.Deployment;
-import io.github.indexercoordinator.testing.Eventually;
-import io.github.indexercoordinator.lock.AwaitedByRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.lock.AwaitedByRun;
+import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
 import io.github.indexercoordinator.testing.VirtualFleet;
@@ -183,32 +183,30 @@ final class DeploymentTest {
         assertThat(shop.messages()).containsExactly("opened overdue late");
     }
 
+    @Test
+    void jobThatARunningJobWaitsForPassesAWaitingDeploymentOnce() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { importer: {}, b: {} }");
+        fleet.trigger("web1", "importer", "t1");
+        shop.exec("--all");
 
-@Test
-void jobThatARunningJobWaitsForPassesAWaitingDeploymentOnce() throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { importer: {}, b: {} }");
-fleet.trigger("web1", "importer", "t1");
-shop.exec("--all");
+        Eventually.answer(AwaitedByRun.mark(fleet.operations(), "b"));
+        fleet.advanceSeconds(1);
+        assertThat(fleet.trigger("web2", "b", "awaited")).startsWith("lock-won");
+        fleet.exit(1, 0);
+        fleet.advanceSeconds(30);
 
-Eventually.answer(AwaitedByRun.mark(fleet.operations(), "b"));
-fleet.advanceSeconds(1);
-assertThat(fleet.trigger("web2", "b", "awaited")).startsWith("lock-won");
-fleet.exit(1, 0);
-fleet.advanceSeconds(30);
+        assertThat(fleet.trigger("web2", "b", "later")).isEqualTo("queued deployment");
+    }
 
-assertThat(fleet.trigger("web2", "b", "later")).isEqualTo("queued deployment");
-}
+    @Test
+    void failedDeploymentIsWrittenBackAfterADataLoss() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
+        shop.exec("--all").exit(1);
+        fleet.advanceSeconds(30);
 
+        fleet.store().forget();
+        fleet.advanceSeconds(30);
 
-@Test
-void failedDeploymentIsWrittenBackAfterADataLoss() throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
-shop.exec("--all").exit(1);
-fleet.advanceSeconds(30);
-
-fleet.store().forget();
-fleet.advanceSeconds(30);
-
-assertThat(new Deployment(shop.status(Deployment.LOCK)).newestFailure()).isPresent();
-}
+        assertThat(new Deployment(shop.status(Deployment.LOCK)).newestFailure()).isPresent();
+    }
 }

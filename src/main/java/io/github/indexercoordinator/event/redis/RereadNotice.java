@@ -15,7 +15,9 @@ public final class RereadNotice {
 
     /** It uses the channel of {@link LiveOutputs}, which subscribers already know to ignore. */
     public static Request publish(EventNames names) {
-        return Request.cmd(Command.PUBLISH).arg(names.channelPrefix() + ":" + LiveOutputs.QUESTION).arg(JsonObject.of(FIELD, true).encode());
+        return Request.cmd(Command.PUBLISH)
+                .arg(names.channelPrefix() + ":" + LiveOutputs.QUESTION)
+                .arg(JsonObject.of(FIELD, true).encode());
     }
 
     public static boolean isIn(JsonObject message) {

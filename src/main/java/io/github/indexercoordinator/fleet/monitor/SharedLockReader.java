@@ -1,13 +1,11 @@
 package io.github.indexercoordinator.fleet.monitor;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.github.indexercoordinator.lock.LockOperations;
-import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.vertx.core.Future;
@@ -17,19 +15,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the {@link SharedLocks} of a snapshot. Confined to one context. */
 final class SharedLockReader {
     private static final Logger LOG = LoggerFactory.getLogger(SharedLockReader.class);
 
-private final LedgerCache ledgers;
-private final LockOperations locks;
+    private final LedgerCache ledgers;
+    private final LockOperations locks;
 
     private Optional<Deployment> lastDeployment = Optional.empty();
 
     SharedLockReader(FleetSources sources) {
-ledgers = sources.ledgers();
-locks = sources.locks();
+        ledgers = sources.ledgers();
+        locks = sources.locks();
     }
 
     /** Call it after reading the jobs. A free lock is read again at this age, or if a job may wait for it. Never fails. */
@@ -69,12 +69,12 @@ locks = sources.locks();
         Deployment read = new Deployment(lock);
         Deployment known = lastDeployment.map(read::after).orElse(read);
         lastDeployment = Optional.of(known);
-// No worker polls this ledger, so the monitors write back a failure that the stores have lost.
-if (known.lock().holder().isEmpty() && !known.newestFailure().equals(read.newestFailure())) {
-locks.restore(Deployment.LOCK, known.lock().ledger())
-.onSuccess(restored -> ledgers.invalidate(Deployment.LOCK))
-.onFailure(cause -> LOG.debug("could not restore the last deployment", cause));
-}
+        // No worker polls this ledger, so the monitors write back a failure that the stores have lost.
+        if (known.lock().holder().isEmpty() && !known.newestFailure().equals(read.newestFailure())) {
+            locks.restore(Deployment.LOCK, known.lock().ledger())
+                    .onSuccess(restored -> ledgers.invalidate(Deployment.LOCK))
+                    .onFailure(cause -> LOG.debug("could not restore the last deployment", cause));
+        }
         return known.lock();
     }
 }

@@ -47,9 +47,9 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             return isLive(ended.subject()) ? Resolution.RECOVERED : Resolution.REMOVED;
         }
         if (kind.equals(TooFewNodesRule.KIND)) {
-return TooFewNodesRule.hasSameMinimum(ended, fleet) ? Resolution.RECOVERED : Resolution.REMOVED;
-}
-if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB.contains(kind)) {
+            return TooFewNodesRule.hasSameMinimum(ended, fleet) ? Resolution.RECOVERED : Resolution.REMOVED;
+        }
+        if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB.contains(kind)) {
             return Resolution.RECOVERED;
         }
         Optional<JobStatus> job = fleet.jobs().stream()
@@ -77,23 +77,25 @@ if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB
                 .findFirst();
         if (onOneNode.isPresent()) { // The job has not succeeded on that node since.
             return ofFailureOn(onOneNode.get().node(), job);
-}
-if (ended.kind().equals("failing")) { // Only a later success clears a failure, unless a store has lost it.
-return job.runs().endedAt() > sinceMillis(ended) ? Resolution.RECOVERED : Resolution.EXPIRED;
-}
+        }
+        if (ended.kind().equals("failing")) { // Only a later success clears a failure, unless a store has lost it.
+            return job.runs().endedAt() > sinceMillis(ended) ? Resolution.RECOVERED : Resolution.EXPIRED;
+        }
         return hasSucceededSince(ended, job) ? Resolution.RECOVERED : Resolution.REMOVED;
     }
 
     private Resolution ofFailureOn(String node, JobStatus job) {
-boolean canStartAgain = fleet.liveNodes().stream().filter(member -> member.name().equals(node)).flatMap(member -> member.report().stream())
-.anyMatch(report -> "".equals(report.startFaults().get(job.name())));
-if (canStartAgain) {
-return Resolution.RECOVERED;
-}
-return isLive(node) ? Resolution.EXPIRED : Resolution.REMOVED;
-}
+        boolean canStartAgain = fleet.liveNodes().stream()
+                .filter(member -> member.name().equals(node))
+                .flatMap(member -> member.report().stream())
+                .anyMatch(report -> "".equals(report.startFaults().get(job.name())));
+        if (canStartAgain) {
+            return Resolution.RECOVERED;
+        }
+        return isLive(node) ? Resolution.EXPIRED : Resolution.REMOVED;
+    }
 
-private Resolution ofWait(Problem ended, JobStatus job) {
+    private Resolution ofWait(Problem ended, JobStatus job) {
         boolean hasStarted = job.lock().currentRun().isPresent() || job.runs().startedAt() >= sinceMillis(ended);
         if (has(job.name(), OF_A_RESULT) || (!hasStarted && has(job.name(), OF_A_WAIT))) {
             return Resolution.REPLACED;

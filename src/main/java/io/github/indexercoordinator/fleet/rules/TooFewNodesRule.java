@@ -54,11 +54,15 @@ final class TooFewNodesRule extends NodeRule {
     }
 
     /** False if the problem was found before a change of {@code minNodes}. */
-static boolean hasSameMinimum(Problem problem, FleetSnapshot fleet) { return problem.summary().contains(ofMinimum(fleet)); }
+    static boolean hasSameMinimum(Problem problem, FleetSnapshot fleet) {
+        return problem.summary().contains(ofMinimum(fleet));
+    }
 
-private static String ofMinimum(FleetSnapshot fleet) { return " of " + fleet.configuration().minNodes() + " nodes (minNodes) "; }
+    private static String ofMinimum(FleetSnapshot fleet) {
+        return " of " + fleet.configuration().minNodes() + " nodes (minNodes) ";
+    }
 
-/** The newest first. The shortage started with the last of them. */
+    /** The newest first. The shortage started with the last of them. */
     private static List<Map.Entry<String, Instant>> lastDepartures(Membership nodes, int count) {
         Map<String, Instant> departures = new HashMap<>(nodes.stopped());
         nodes.gone().forEach(node -> departures.put(node.name(), node.seenAt()));

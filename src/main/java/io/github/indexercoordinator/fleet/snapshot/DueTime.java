@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.fleet.snapshot;
 
-import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.RunStats;
@@ -49,7 +49,9 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                 .filter(known -> known.changed() || runs.startedAt() == 0)
                 .map(known -> known.since().toEpochMilli())
                 .orElse(0L);
-        long from = Math.max(Math.max(runs.startedAt(), configuredAt), Cancellation.lastTime(ledger).toEpochMilli());
+        long from = Math.max(
+                Math.max(runs.startedAt(), configuredAt),
+                Cancellation.lastTime(ledger).toEpochMilli());
         if (from == 0) {
             return Optional.empty();
         }

@@ -1,12 +1,12 @@
 package io.github.indexercoordinator.fleet.rules;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,13 +72,13 @@ final class ResolutionsTest {
                 .containsExactly(Resolution.REMOVED, Resolution.REMOVED, Resolution.REMOVED, Resolution.RECOVERED);
     }
 
+    @Test
+    void failureThatAStoreHasLostIsNotRecovered() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.ran("web1", "cli", "succeeded", Duration.ofHours(1));
+        Problem lost = Problem.critical("failing", "price", "price failed", "")
+                .withSince(SnapshotBuilder.NOW.minusSeconds(60));
 
-@Test
-void failureThatAStoreHasLostIsNotRecovered() throws Exception {
-SnapshotBuilder fleet = new SnapshotBuilder("");
-fleet.ran("web1", "cli", "succeeded", Duration.ofHours(1));
-Problem lost = Problem.critical("failing", "price", "price failed", "").withSince(SnapshotBuilder.NOW.minusSeconds(60));
-
-assertThat(fleet.report().resolutions().apply(lost)).isEqualTo(Resolution.EXPIRED);
-}
+        assertThat(fleet.report().resolutions().apply(lost)).isEqualTo(Resolution.EXPIRED);
+    }
 }
