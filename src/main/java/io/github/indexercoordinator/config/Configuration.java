@@ -249,6 +249,8 @@ public record Configuration(
      *     index with one of them
      * @param views the view id of each declared indexer
      * @param watch the changelog poll interval; zero disables polling
+     * @param monitorCron whether problems in Magento's {@code cron_schedule} table are reported
+     * @param ignoreCronJobs the codes or globs of the cron jobs whose problems are not reported
      */
     public record MagentoSettings(
             Path root,
@@ -257,7 +259,30 @@ public record Configuration(
             String databaseUser,
             Map<String, List<String>> reindexes,
             Map<String, String> views,
-            Duration watch) {
+            Duration watch,
+            boolean monitorCron,
+            List<String> ignoreCronJobs) {
+        /** Settings without cron monitoring. */
+        public MagentoSettings(
+                Path root,
+                boolean discover,
+                String tablePrefix,
+                String databaseUser,
+                Map<String, List<String>> reindexes,
+                Map<String, String> views,
+                Duration watch) {
+            this(
+                    root,
+                    discover,
+                    tablePrefix,
+                    databaseUser,
+                    reindexes,
+                    views,
+                    watch,
+                    /* monitorCron= */ false,
+                    List.of());
+        }
+
         /** Settings without changelog polling. */
         public MagentoSettings(
                 Path root,
@@ -266,6 +291,11 @@ public record Configuration(
                 String databaseUser,
                 Map<String, List<String>> reindexes) {
             this(root, discover, tablePrefix, databaseUser, reindexes, Map.of(), Duration.ZERO);
+        }
+
+        /** Whether {@code ignoreCronJobs} matches this job code. */
+        public boolean ignoresCronJob(String code) {
+            return ignoreCronJobs.stream().anyMatch(glob -> Glob.matches(glob, code));
         }
     }
 }

@@ -53,6 +53,7 @@ final class MagentoReader {
             needRoot(Schema.MAGENTO_DISCOVER, discover);
             needRoot(Schema.MAGENTO_INDEX_CRON, indexCron);
             needRoot(Schema.MAGENTO_WATCH, watches());
+            needRoot(Schema.MAGENTO_MONITOR_CRON, values.get(Schema.MAGENTO_MONITOR_CRON));
         }
         return warnings;
     }
@@ -140,7 +141,9 @@ final class MagentoReader {
                     found.database().map(Installation.Database::user).orElse(""),
                     found.reindexes(),
                     found.views(),
-                    values.get(Schema.MAGENTO_WATCH)));
+                    values.get(Schema.MAGENTO_WATCH),
+                    values.get(Schema.MAGENTO_MONITOR_CRON),
+                    values.get(Schema.MAGENTO_IGNORE_CRON_JOBS)));
         } catch (InstallationException e) {
             values.fault(
                     Schema.MAGENTO_ROOT.path(),

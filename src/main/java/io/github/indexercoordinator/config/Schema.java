@@ -110,6 +110,11 @@ final class Schema {
             "magento.watch",
             duration().where(it -> it.isZero() || it.toMillis() >= 100, "be 0s or at least 100ms"),
             Duration.ZERO);
+    static final Key<Boolean> MAGENTO_MONITOR_CRON = sharedIfSet("magento.monitorCron", truth(), false);
+    static final Key<List<String>> MAGENTO_IGNORE_CRON_JOBS = sharedIfSet(
+            "magento.ignoreCronJobs",
+            Types.listOf(text("[A-Za-z0-9._*?-]{1,100}", "be a job code, or a glob with * and ? such as newsletter_*")),
+            List.of());
 
     static final Key<Duration> STOP_WAIT = own("stop.wait", duration(), Duration.ZERO);
 

@@ -9,6 +9,8 @@ import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.watch.BacklogWatch;
 import io.github.indexercoordinator.magento.watch.Backlogs;
 import io.github.indexercoordinator.magento.watch.ChangelogWatch;
+import io.github.indexercoordinator.magento.watch.CronFault;
+import io.github.indexercoordinator.magento.watch.CronMonitor;
 import io.github.indexercoordinator.magento.watch.ShopFault;
 import io.github.indexercoordinator.magento.watch.ShopMonitor;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;
@@ -104,7 +106,18 @@ final class MagentoSide {
         for (ShopFault.Kind kind : ShopFault.Kind.values()) {
             problems.register(kind.label(), () -> monitor.problems().map(found -> ofKind(kind, found)));
         }
-        List<Deployable> watches = new ArrayList<>(List.of(monitor));
+        CronMonitor cron = new CronMonitor(
+                live::current,
+                servers.shop(),
+                servers.records(),
+                servers.operations()::status,
+                live.redactor()::redact);
+        problems.register(
+                CronFault.KIND,
+                () -> cron.faults()
+                        .map(found ->
+                                found.stream().map(MagentoSide::cronProblem).toList()));
+        List<Deployable> watches = new ArrayList<>(List.of(monitor, cron));
         servers.shop().ifPresent(shop -> watches.add(new ChangelogWatch(this::jobs, shop, triggers, clock)));
         return watches;
     }
@@ -120,6 +133,14 @@ final class MagentoSide {
         Problem.Severity severity = fault.isError() ? Problem.Severity.CRITICAL : Problem.Severity.WARNING;
         Problem problem = new Problem(fault.kind().label(), severity, fault.subject(), fault.summary(), fault.remedy());
         return fault.since().map(problem::withSince).orElse(problem);
+    }
+
+    private static Problem cronProblem(CronFault fault) {
+        Problem.Severity severity = fault.isCritical() ? Problem.Severity.CRITICAL : Problem.Severity.WARNING;
+        Problem problem = new Problem(CronFault.KIND, severity, fault.subject(), fault.summary(), fault.remedy())
+                .withOutput(fault.message());
+        Problem dated = fault.since().map(problem::withSince).orElse(problem);
+        return fault.expiresAt().map(dated::withExpiry).orElse(dated);
     }
 
     void stop() {

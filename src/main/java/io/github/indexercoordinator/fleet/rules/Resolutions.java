@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet.rules;
 
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
@@ -35,6 +36,10 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
     private static final Set<String> OTHERS_OF_A_JOB =
             Set.of(HungRule.KIND, "killed-children", "long-pause", PingFailedRule.KIND);
 
+    private static final String MAGENTO_CRON = "magento-cron";
+    /** The subject that stands for the Magento cron jobs that are not listed individually. */
+    private static final String MORE_CRON_JOBS = "cron_jobs";
+
     Resolution of(Problem ended) {
         if (ended.notes()
                 .expiresAt()
@@ -43,6 +48,9 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             return Resolution.EXPIRED;
         }
         String kind = ended.kind();
+        if (kind.equals(MAGENTO_CRON)) {
+            return ofMagentoCron(ended);
+        }
         if (OF_A_NODE.contains(kind)) {
             return isLive(ended.subject()) ? Resolution.RECOVERED : Resolution.REMOVED;
         }
@@ -56,6 +64,34 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 .filter(status -> status.name().equals(ended.subject()))
                 .findFirst();
         return job.map(status -> ofJob(ended, status)).orElseGet(() -> ofOtherLock(ended));
+    }
+
+    /** Nodes list such a problem until they see a success, except in the cases below. */
+    private Resolution ofMagentoCron(Problem ended) {
+        Optional<MagentoSettings> settings = fleet.configuration().magento().filter(MagentoSettings::monitorCron);
+        if (settings.isEmpty()) {
+            return Resolution.REMOVED;
+        }
+        if (!isOfCronJob(ended)) {
+            return Resolution.RECOVERED;
+        }
+        if (ended.subject().equals(MORE_CRON_JOBS)) {
+            if (current.stream().anyMatch(Resolutions::isOfCronJob)) {
+                return Resolution.REPLACED;
+            }
+            // The problem does not name all of its jobs, so they may have been ignored.
+            return settings.get().ignoreCronJobs().isEmpty() ? Resolution.RECOVERED : Resolution.REMOVED;
+        }
+        if (settings.get().ignoresCronJob(ended.subject())) {
+            return Resolution.REMOVED;
+        }
+        return has(MORE_CRON_JOBS, Set.of(MAGENTO_CRON)) ? Resolution.REPLACED : Resolution.RECOVERED;
+    }
+
+    /** The problems of Magento's cron as a whole do not expire. */
+    private static boolean isOfCronJob(Problem problem) {
+        return problem.kind().equals(MAGENTO_CRON)
+                && problem.notes().expiresAt().isPresent();
     }
 
     private Resolution ofJob(Problem ended, JobStatus job) {
