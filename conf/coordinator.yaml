@@ -120,6 +120,10 @@ magento:
   indexCron: false
   # Changelog poll interval, such as 1s. 0s: changes are applied once a minute only.
   watch: 0s
+  # true: report a problem if Magento's own cron stops, or one of its jobs keeps failing or being missed.
+  monitorCron: false
+  # Job codes or globs that monitorCron does not report, such as ["newsletter_*"].
+  ignoreCronJobs: []
 
 stop:
   # How long a stopping node waits for running jobs before it kills them. Keep wait + lock.killGrace + 5s below
