@@ -63,7 +63,7 @@ public final class History {
         problems = new ProblemCheck(world, facts, pauses, healthy);
     }
 
-    /** @param traced whether everything that happens is printed */
+    /** Runs one history, and prints everything that happens if it is traced. */
     public static void run(long seed, Findings findings, boolean traced) {
         findings.begin(seed);
         History history = new History(seed, findings, traced);

@@ -208,8 +208,8 @@ final class ProblemCheck {
         return switch (key.kind()) {
             case "failing" -> succeeded(work -> work.countsFor(subject), since);
             case "interrupted" -> facts.any(recent.and(Work::completed));
-            case "overdue" -> facts.any(recent);
-            case "missed-run" -> facts.any(recent) || lastCancel.getOrDefault(subject, Long.MIN_VALUE) >= since;
+            case "overdue", "missed-run" ->
+                facts.any(recent) || lastCancel.getOrDefault(subject, Long.MIN_VALUE) >= since;
             case "exec-failed" -> succeeded(work -> work.kind == Work.Kind.DEPLOYMENT, since);
             case "node-gone" -> lastHeartbeat.getOrDefault(subject, Long.MIN_VALUE) >= since;
             default -> true;
