@@ -106,8 +106,8 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
     private void say(Changed paused) {
         String running = paused.status()
                 .holder()
-                .filter(held -> paused.status().currentRun().isPresent())
-                .map(held -> "; the current run on " + HolderText.who(held) + " continues")
+                .filter(held -> !held.revoked())
+.map(held -> paused.status().currentRun().isPresent() ? "; the current run on " + HolderText.who(held) + " continues" : "; " + HolderText.who(held) + " keeps the lock")
                 .orElse("");
         Pause before = paused.status().ledger().pause();
         Optional<String> longer = paused.status()
