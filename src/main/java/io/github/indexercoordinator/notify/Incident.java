@@ -110,10 +110,12 @@ final class Incident {
         }
         ending = Optional.empty();
         muted = current.isSilenced() || (!wanted && phase == Phase.OPEN);
-        if (wanted || muted) {
-            problem = current;
-        }
-        if (current.isSilenced()) {
+        // One such problem lists all delivery faults of a node, and is dated by the newest.
+boolean hasNewFault = wanted && current.kind().equals(DeliveryFaults.PROBLEM) && isOlderThan(current);
+if (wanted || muted) {
+problem = current;
+}
+if (current.isSilenced() || hasNewFault) {
             announced = Optional.empty();
         } else if (announced.isPresent() && !hasRisen() && now.isAfter(phaseAt.plus(SEVERITY_MEMORY))) {
             announced = Optional.of(current.severity());

@@ -103,21 +103,10 @@ public final class NotifyVerticle extends VerticleBase {
         }
     }
 
-    /** One problem for each subject, whatever the number of its faults. */
+    
     private List<Problem> deliveryProblems() {
-        Map<String, Problem> bySubject = new TreeMap<>();
-        notifiers.values().stream()
-                .flatMap(notifier -> notifier.problems().stream())
-                .sorted(Comparator.comparing(Problem::quiet)
-                        .thenComparing(
-                                (Problem problem) -> problem.notes().expiresAt().isPresent())
-                        .thenComparing(Problem::summary))
-                .forEach(problem -> bySubject.merge(
-                        problem.subject(),
-                        problem,
-                        (first, further) -> first.withSummary(first.summary() + " " + further.summary())));
-        return List.copyOf(bySubject.values());
-    }
+return DeliveryFaults.merge(notifiers.values().stream().flatMap(notifier -> notifier.problems().stream()).toList());
+}
 
     @Override
     public Future<?> stop() {

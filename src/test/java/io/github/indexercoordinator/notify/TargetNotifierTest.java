@@ -307,7 +307,21 @@ final class TargetNotifierTest {
         assertThat(senders).containsExactly("web1", "web2", "web3", "web1", "web2", "web3");
     }
 
-    private RecordStore emptyStore() {
+    @Test
+void furtherDeliveryFaultOfANodeIsSentToo() {
+List<Problem> mail = DeliveryFaults.NONE.delivered("web1", Optional.of("the server rejected left"), now).problems("mail", now);
+pass(600, DeliveryFaults.merge(mail).get(0));
+List<Problem> both = new ArrayList<>(mail);
+both.addAll(DeliveryFaults.NONE.failed("web1", "HTTP status 500", now).problems("pager", now.plusSeconds(60)));
+
+pass(600, DeliveryFaults.merge(both).get(0));
+pass(600, DeliveryFaults.merge(mail).get(0));
+
+assertThat(messages()).containsExactly("opened web1", "opened web1");
+assertThat(received.get(1).problems().get(0).summary()).contains("pager: HTTP status 500", "rejected left");
+}
+
+private RecordStore emptyStore() {
         return new MemoryRecordStore(() -> now.toEpochMilli() * 1000);
     }
 
