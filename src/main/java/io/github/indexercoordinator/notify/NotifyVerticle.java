@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.notify;
 
+import io.github.indexercoordinator.fleet.rules.Resolution;
+import java.time.Instant;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NotifySettings;
@@ -37,7 +39,8 @@ public final class NotifyVerticle extends VerticleBase {
     private final InstantSource clock;
     private final Map<NotifySettings.Target, TargetNotifier> notifiers = new ConcurrentHashMap<>();
     private List<NotifySettings.Target> targets = List.of();
-    private Runnable unsubscribe = () -> {};
+    private Instant faultyTargetRemovedAt = Instant.EPOCH;
+private Runnable unsubscribe = () -> {};
     private long timer = -1;
     private boolean stopped;
 
@@ -73,15 +76,22 @@ public final class NotifyVerticle extends VerticleBase {
         vertx.cancelTimer(timer);
         if (!notifiers.isEmpty()) {
             timer = vertx.setTimer(TICK.toMillis(), due -> update(report));
-            notifiers.forEach((target, notifier) -> notifier.update(
-                    report,
-                    new Routing(target.filter(), current),
+            notifiers.forEach((target, notifier) -> notifier.update(report.withResolutions(ended -> resolution(ended, report)), new Routing(target.filter(), current),
                     current.notifications().remind()));
         }
     }
 
-    private void reconcile(List<NotifySettings.Target> changed) {
+    /** A delivery fault also ends when its target is removed, which is no recovery. */
+private Resolution resolution(Problem ended, HealthReport report) {
+boolean removed = ended.kind().equals(DeliveryFaults.PROBLEM) && ended.since().filter(faultyTargetRemovedAt::isAfter).isPresent();
+return removed ? Resolution.REMOVED : report.resolutions().apply(ended);
+}
+
+private void reconcile(List<NotifySettings.Target> changed) {
         targets = changed;
+if (notifiers.entrySet().stream().anyMatch(old -> !changed.contains(old.getKey()) && !old.getValue().problems().isEmpty())) {
+faultyTargetRemovedAt = clock.instant();
+}
         notifiers
                 .values()
                 .forEach(notifier ->
