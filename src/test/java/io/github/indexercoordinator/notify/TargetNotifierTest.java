@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.notify;
 
+import io.github.indexercoordinator.testing.ForgetfulRecordStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.NotifySettings;
@@ -30,25 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TargetNotifierTest {
     private Instant now = Instant.parse("2027-01-04T03:00:00Z");
-    private RecordStore store = emptyStore();
-    private final SharedRecords records = new SharedRecords(
-            List.of(new RecordStore() {
-                @Override
-                public String locate(String kind, String name) {
-                    return store.locate(kind, name);
-                }
-
-                @Override
-                public Future<Listing> read(String kind, Optional<String> name) {
-                    return store.read(kind, name);
-                }
-
-                @Override
-                public Future<Boolean> write(String kind, Entry entry, long seenVersion) {
-                    return store.write(kind, entry, seenVersion);
-                }
-            }),
-            1);
+    private final ForgetfulRecordStore store = new ForgetfulRecordStore(() -> now.toEpochMilli() * 1000);
+private final SharedRecords records = new SharedRecords(List.of(store), 1);
     private final List<Notification> received = new ArrayList<>();
     private final List<TargetNotifier> nodes = new ArrayList<>(List.of(node("web1"), node("web2"), node("web3")));
     private final List<String> senders = new ArrayList<>();
@@ -234,7 +218,7 @@ final class TargetNotifierTest {
     void resolvedFollowsAlthoughTheStoreLostItsData(int offset) {
         pass(10 + offset, failing("feed", 1));
         Collections.reverse(nodes);
-        store = emptyStore();
+        store.forget();
         pass(120);
 
         assertThat(messages()).containsExactly("opened feed", "resolved feed");

@@ -36,7 +36,8 @@ public final class ObservedFleet {
     private final LiveConfiguration live;
     private final String yaml;
     private final Duration pollInterval;
-    private final SharedRecords records;
+    private final ForgetfulRecordStore recordStore;
+private final SharedRecords records;
     private final Map<String, VirtualMonitor> monitors = new LinkedHashMap<>();
     private final List<String> messages = new ArrayList<>();
     private final Random random = new Random(1);
@@ -50,8 +51,8 @@ public final class ObservedFleet {
         this.fleet = fleet;
         this.yaml = yaml;
         this.pollInterval = pollInterval;
-        records = new SharedRecords(
-                List.of(new MemoryRecordStore(() -> fleet.time().now().toNanos() / 1000)), 1);
+        recordStore = new ForgetfulRecordStore(() -> fleet.time().now().toNanos() / 1000);
+records = new SharedRecords(List.of(recordStore), 1);
         fleet.start(yaml, "web1", "web2");
         live = new LiveConfiguration(fleet.configuration("web1"));
         monitors.put("web1", newMonitor("web1"));
@@ -68,7 +69,10 @@ public final class ObservedFleet {
         monitors.put(node, newMonitor(node));
     }
 
-    public void killNode(String node) {
+    /** Erases locks, ledgers and records, without an outage. */
+public void flush() { fleet.store().forget(); recordStore.forget(); }
+
+public void killNode(String node) {
         fleet.kill(node);
         Optional.ofNullable(monitors.remove(node)).ifPresent(VirtualMonitor::kill);
     }

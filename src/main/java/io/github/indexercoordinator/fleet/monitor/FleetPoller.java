@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class FleetPoller {
     private static final Logger LOG = LoggerFactory.getLogger(FleetPoller.class);
 
-    /** Restores records that a store lost without an outage, for example to FLUSHDB. */
+    /** Restores records that a store has lost although it kept the heartbeats. */
     private static final Duration REPUBLISH_INTERVAL = Duration.ofMinutes(30);
 
     /** Shorter than the time between rounds, so that each round sees the runs of other nodes. */
@@ -140,7 +140,7 @@ final class FleetPoller {
                 snapshot(configuration, List.of(), SharedLocks.UNKNOWN).canLock());
         return Future.all(
                         sources.database().onSuccess(identity -> database = identity),
-                        registry.find(configuration.node()).onSuccess(stored -> stored.ifPresent(self::found)),
+                        registry.find(configuration.node()).onSuccess(stored -> stored.ifPresentOrElse(self::found, this::onHeartbeatMissing)),
                         publishSettings(configuration))
                 .compose(ready -> {
                     Member heartbeat = self.heartbeat(configuration, database);
@@ -149,7 +149,14 @@ final class FleetPoller {
                 });
     }
 
-    private Future<?> publishSettings(Configuration configuration) {
+    /** The stores may have lost all records without an outage, for example to FLUSHDB. */
+private void onHeartbeatMissing() {
+if (self.hasPublished()) {
+publishedHash = "";
+}
+}
+
+private Future<?> publishSettings(Configuration configuration) {
         if (publishedHash.equals(configuration.hash()) && clock.now().compareTo(republishAt) < 0) {
             return Future.succeededFuture();
         }

@@ -68,7 +68,9 @@ final class SelfReport {
         published = Optional.of(heartbeat);
     }
 
-    /** Whether the last published heartbeat is out of date. */
+    boolean hasPublished() { return published.isPresent(); }
+
+/** Whether the last published heartbeat is out of date. */
     boolean hasNews(Configuration configuration, String database) {
         return !published
                 .flatMap(Member::report)
