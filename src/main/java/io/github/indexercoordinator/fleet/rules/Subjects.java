@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.fleet.rules;
 
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
@@ -21,7 +22,8 @@ public final class Subjects {
                         fleet.configuration().indexers().keySet().stream(),
                         fleet.liveNodes().stream().map(Member::name),
                         fleet.stores().stream().map(StoreStatus::name),
-                        Stream.of(ExecFailedRule.SUBJECT, "fleet"))
+                        fleet.configuration().magento().filter(MagentoSettings::monitorCron).stream().map(shop -> "cron"),
+Stream.of(ExecFailedRule.SUBJECT, "fleet"))
                 .flatMap(names -> names)
                 .anyMatch(name::equals);
         return known
