@@ -107,7 +107,9 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         String running = paused.status()
                 .holder()
                 .filter(held -> !held.revoked())
-.map(held -> paused.status().currentRun().isPresent() ? "; the current run on " + HolderText.who(held) + " continues" : "; " + HolderText.who(held) + " keeps the lock")
+                .map(held -> paused.status().currentRun().isPresent()
+                        ? "; the current run on " + HolderText.who(held) + " continues"
+                        : "; " + HolderText.who(held) + " keeps the lock")
                 .orElse("");
         Pause before = paused.status().ledger().pause();
         Optional<String> longer = paused.status()

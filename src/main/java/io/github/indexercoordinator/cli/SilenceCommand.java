@@ -27,7 +27,9 @@ import picocli.CommandLine.Parameters;
                     + " A problem that outlasts the silence is notified again."
         })
 final class SilenceCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "SUBJECT", description = "A job, a node, a lock store, deployment, fleet, cron, or the subject of a current problem.")
+    @Parameters(
+            paramLabel = "SUBJECT",
+            description = "A job, a node, a lock store, deployment, fleet, cron, or the subject of a current problem.")
     private String subject = "";
 
     @Option(

@@ -54,6 +54,9 @@ final class MagentoReader {
             needRoot(Schema.MAGENTO_INDEX_CRON, indexCron);
             needRoot(Schema.MAGENTO_WATCH, watches());
             needRoot(Schema.MAGENTO_MONITOR_CRON, values.get(Schema.MAGENTO_MONITOR_CRON));
+            needRoot(
+                    Schema.MAGENTO_IGNORE_CRON_JOBS,
+                    !values.get(Schema.MAGENTO_IGNORE_CRON_JOBS).isEmpty());
         }
         return warnings;
     }

@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.notify;
 
-import java.util.Comparator;
 import io.github.indexercoordinator.fleet.JsonFields;
 import io.github.indexercoordinator.fleet.Problem;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,15 +78,19 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
     }
 
     /** One problem for each subject. The newest fault that is not quiet gives it its date and its remedy. */
-static List<Problem> merge(List<Problem> faults) {
-Map<String, Problem> bySubject = new TreeMap<>();
-faults.stream()
-.sorted(Comparator.comparing(Problem::quiet).thenComparing(fault -> fault.since().orElse(Instant.EPOCH), Comparator.reverseOrder()))
-.forEach(fault -> bySubject.merge(fault.subject(), fault, (first, further) -> first.withSummary(first.summary() + " " + further.summary())));
-return List.copyOf(bySubject.values());
-}
+    static List<Problem> merge(List<Problem> faults) {
+        Map<String, Problem> bySubject = new TreeMap<>();
+        faults.stream()
+                .sorted(Comparator.comparing(Problem::quiet)
+                        .thenComparing(fault -> fault.since().orElse(Instant.EPOCH), Comparator.reverseOrder()))
+                .forEach(fault -> bySubject.merge(
+                        fault.subject(),
+                        fault,
+                        (first, further) -> first.withSummary(first.summary() + " " + further.summary())));
+        return List.copyOf(bySubject.values());
+    }
 
-private static Problem problem(Kind kind, Fault fault, String target, Instant now) {
+    private static Problem problem(Kind kind, Fault fault, String target, Instant now) {
         String failed =
                 "Node " + fault.node + " could not deliver a notification (" + target + ": " + fault.error + ").";
         String test = "On " + fault.node + ", run: indexer-coordinator notify test";

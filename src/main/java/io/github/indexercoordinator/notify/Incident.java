@@ -111,11 +111,11 @@ final class Incident {
         ending = Optional.empty();
         muted = current.isSilenced() || (!wanted && phase == Phase.OPEN);
         // One such problem lists all delivery faults of a node, and is dated by the newest.
-boolean hasNewFault = wanted && current.kind().equals(DeliveryFaults.PROBLEM) && isOlderThan(current);
-if (wanted || muted) {
-problem = current;
-}
-if (current.isSilenced() || hasNewFault) {
+        boolean hasNewFault = wanted && current.kind().equals(DeliveryFaults.PROBLEM) && isOlderThan(current);
+        if (wanted || muted) {
+            problem = current;
+        }
+        if (current.isSilenced() || hasNewFault) {
             announced = Optional.empty();
         } else if (announced.isPresent() && !hasRisen() && now.isAfter(phaseAt.plus(SEVERITY_MEMORY))) {
             announced = Optional.of(current.severity());

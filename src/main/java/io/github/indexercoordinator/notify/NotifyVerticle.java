@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.notify;
 
-import io.github.indexercoordinator.fleet.rules.Resolution;
-import java.time.Instant;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NotifySettings;
@@ -9,17 +7,17 @@ import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.monitor.HealthFeed;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.fleet.rules.Resolution;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -40,7 +38,7 @@ public final class NotifyVerticle extends VerticleBase {
     private final Map<NotifySettings.Target, TargetNotifier> notifiers = new ConcurrentHashMap<>();
     private List<NotifySettings.Target> targets = List.of();
     private Instant faultyTargetRemovedAt = Instant.EPOCH;
-private Runnable unsubscribe = () -> {};
+    private Runnable unsubscribe = () -> {};
     private long timer = -1;
     private boolean stopped;
 
@@ -76,22 +74,27 @@ private Runnable unsubscribe = () -> {};
         vertx.cancelTimer(timer);
         if (!notifiers.isEmpty()) {
             timer = vertx.setTimer(TICK.toMillis(), due -> update(report));
-            notifiers.forEach((target, notifier) -> notifier.update(report.withResolutions(ended -> resolution(ended, report)), new Routing(target.filter(), current),
+            notifiers.forEach((target, notifier) -> notifier.update(
+                    report.withResolutions(ended -> resolution(ended, report)),
+                    new Routing(target.filter(), current),
                     current.notifications().remind()));
         }
     }
 
     /** A delivery fault also ends when its target is removed, which is no recovery. */
-private Resolution resolution(Problem ended, HealthReport report) {
-boolean removed = ended.kind().equals(DeliveryFaults.PROBLEM) && ended.since().filter(faultyTargetRemovedAt::isAfter).isPresent();
-return removed ? Resolution.REMOVED : report.resolutions().apply(ended);
-}
+    private Resolution resolution(Problem ended, HealthReport report) {
+        boolean removed = ended.kind().equals(DeliveryFaults.PROBLEM)
+                && ended.since().filter(faultyTargetRemovedAt::isAfter).isPresent();
+        return removed ? Resolution.REMOVED : report.resolutions().apply(ended);
+    }
 
-private void reconcile(List<NotifySettings.Target> changed) {
+    private void reconcile(List<NotifySettings.Target> changed) {
         targets = changed;
-if (notifiers.entrySet().stream().anyMatch(old -> !changed.contains(old.getKey()) && !old.getValue().problems().isEmpty())) {
-faultyTargetRemovedAt = clock.instant();
-}
+        if (notifiers.entrySet().stream()
+                .anyMatch(old -> !changed.contains(old.getKey())
+                        && !old.getValue().problems().isEmpty())) {
+            faultyTargetRemovedAt = clock.instant();
+        }
         notifiers
                 .values()
                 .forEach(notifier ->
@@ -113,10 +116,11 @@ faultyTargetRemovedAt = clock.instant();
         }
     }
 
-    
     private List<Problem> deliveryProblems() {
-return DeliveryFaults.merge(notifiers.values().stream().flatMap(notifier -> notifier.problems().stream()).toList());
-}
+        return DeliveryFaults.merge(notifiers.values().stream()
+                .flatMap(notifier -> notifier.problems().stream())
+                .toList());
+    }
 
     @Override
     public Future<?> stop() {

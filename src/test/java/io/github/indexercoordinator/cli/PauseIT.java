@@ -34,8 +34,16 @@ final class PauseIT extends OneRedis {
         site.probe.tell("set", "indexer_lock:stock", "web2:1:0123456789abcdef", "PX", 60_000);
         assertEquals("stock: paused for 1 h; web2 keeps the lock\n", done("pause stock"));
 
-site.probe.remember("stock", JsonObject.of("fence", 1, "run", "web2:1:0123456789abcdef", "last", JsonObject.of("node", "web2", "startedAt", 1)));
-assertEquals("stock: paused for 2 h; the current run on web2 continues\n", done("pause stock --for 2h"));
+        site.probe.remember(
+                "stock",
+                JsonObject.of(
+                        "fence",
+                        1,
+                        "run",
+                        "web2:1:0123456789abcdef",
+                        "last",
+                        JsonObject.of("node", "web2", "startedAt", 1)));
+        assertEquals("stock: paused for 2 h; the current run on web2 continues\n", done("pause stock --for 2h"));
     }
 
     @Test

@@ -1,15 +1,13 @@
 package io.github.indexercoordinator.notify;
 
-import io.github.indexercoordinator.testing.ForgetfulRecordStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.Silence;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
-import io.github.indexercoordinator.records.MemoryRecordStore;
-import io.github.indexercoordinator.records.RecordStore;
 import io.github.indexercoordinator.records.SharedRecords;
+import io.github.indexercoordinator.testing.ForgetfulRecordStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -32,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TargetNotifierTest {
     private Instant now = Instant.parse("2027-01-04T03:00:00Z");
     private final ForgetfulRecordStore store = new ForgetfulRecordStore(() -> now.toEpochMilli() * 1000);
-private final SharedRecords records = new SharedRecords(List.of(store), 1);
+    private final SharedRecords records = new SharedRecords(List.of(store), 1);
     private final List<Notification> received = new ArrayList<>();
     private final List<TargetNotifier> nodes = new ArrayList<>(List.of(node("web1"), node("web2"), node("web3")));
     private final List<String> senders = new ArrayList<>();
@@ -292,21 +290,19 @@ private final SharedRecords records = new SharedRecords(List.of(store), 1);
     }
 
     @Test
-void furtherDeliveryFaultOfANodeIsSentToo() {
-List<Problem> mail = DeliveryFaults.NONE.delivered("web1", Optional.of("the server rejected left"), now).problems("mail", now);
-pass(600, DeliveryFaults.merge(mail).get(0));
-List<Problem> both = new ArrayList<>(mail);
-both.addAll(DeliveryFaults.NONE.failed("web1", "HTTP status 500", now).problems("pager", now.plusSeconds(60)));
+    void furtherDeliveryFaultOfANodeIsSentToo() {
+        List<Problem> mail = DeliveryFaults.NONE
+                .delivered("web1", Optional.of("the server rejected left"), now)
+                .problems("mail", now);
+        pass(600, DeliveryFaults.merge(mail).get(0));
+        List<Problem> both = new ArrayList<>(mail);
+        both.addAll(DeliveryFaults.NONE.failed("web1", "HTTP status 500", now).problems("pager", now.plusSeconds(60)));
 
-pass(600, DeliveryFaults.merge(both).get(0));
-pass(600, DeliveryFaults.merge(mail).get(0));
+        pass(600, DeliveryFaults.merge(both).get(0));
+        pass(600, DeliveryFaults.merge(mail).get(0));
 
-assertThat(messages()).containsExactly("opened web1", "opened web1");
-assertThat(received.get(1).problems().get(0).summary()).contains("pager: HTTP status 500", "rejected left");
-}
-
-private RecordStore emptyStore() {
-        return new MemoryRecordStore(() -> now.toEpochMilli() * 1000);
+        assertThat(messages()).containsExactly("opened web1", "opened web1");
+        assertThat(received.get(1).problems().get(0).summary()).contains("pager: HTTP status 500", "rejected left");
     }
 
     private TargetNotifier node(String name) {

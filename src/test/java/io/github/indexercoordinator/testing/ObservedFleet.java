@@ -12,7 +12,6 @@ import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.RunInfo;
-import io.github.indexercoordinator.records.MemoryRecordStore;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.run.Canceller;
 import io.github.indexercoordinator.run.Exec;
@@ -37,7 +36,7 @@ public final class ObservedFleet {
     private final String yaml;
     private final Duration pollInterval;
     private final ForgetfulRecordStore recordStore;
-private final SharedRecords records;
+    private final SharedRecords records;
     private final Map<String, VirtualMonitor> monitors = new LinkedHashMap<>();
     private final List<String> messages = new ArrayList<>();
     private final Random random = new Random(1);
@@ -52,7 +51,7 @@ private final SharedRecords records;
         this.yaml = yaml;
         this.pollInterval = pollInterval;
         recordStore = new ForgetfulRecordStore(() -> fleet.time().now().toNanos() / 1000);
-records = new SharedRecords(List.of(recordStore), 1);
+        records = new SharedRecords(List.of(recordStore), 1);
         fleet.start(yaml, "web1", "web2");
         live = new LiveConfiguration(fleet.configuration("web1"));
         monitors.put("web1", newMonitor("web1"));
@@ -70,9 +69,12 @@ records = new SharedRecords(List.of(recordStore), 1);
     }
 
     /** Erases locks, ledgers and records, without an outage. */
-public void flush() { fleet.store().forget(); recordStore.forget(); }
+    public void flush() {
+        fleet.store().forget();
+        recordStore.forget();
+    }
 
-public void killNode(String node) {
+    public void killNode(String node) {
         fleet.kill(node);
         Optional.ofNullable(monitors.remove(node)).ifPresent(VirtualMonitor::kill);
     }

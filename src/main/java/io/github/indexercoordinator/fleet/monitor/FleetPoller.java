@@ -140,7 +140,8 @@ final class FleetPoller {
                 snapshot(configuration, List.of(), SharedLocks.UNKNOWN).canLock());
         return Future.all(
                         sources.database().onSuccess(identity -> database = identity),
-                        registry.find(configuration.node()).onSuccess(stored -> stored.ifPresentOrElse(self::found, this::onHeartbeatMissing)),
+                        registry.find(configuration.node())
+                                .onSuccess(stored -> stored.ifPresentOrElse(self::found, this::onHeartbeatMissing)),
                         publishSettings(configuration))
                 .compose(ready -> {
                     Member heartbeat = self.heartbeat(configuration, database);
@@ -150,13 +151,13 @@ final class FleetPoller {
     }
 
     /** The stores may have lost all records without an outage, for example to FLUSHDB. */
-private void onHeartbeatMissing() {
-if (self.hasPublished()) {
-publishedHash = "";
-}
-}
+    private void onHeartbeatMissing() {
+        if (self.hasPublished()) {
+            publishedHash = "";
+        }
+    }
 
-private Future<?> publishSettings(Configuration configuration) {
+    private Future<?> publishSettings(Configuration configuration) {
         if (publishedHash.equals(configuration.hash()) && clock.now().compareTo(republishAt) < 0) {
             return Future.succeededFuture();
         }

@@ -68,9 +68,11 @@ final class SelfReport {
         published = Optional.of(heartbeat);
     }
 
-    boolean hasPublished() { return published.isPresent(); }
+    boolean hasPublished() {
+        return published.isPresent();
+    }
 
-/** Whether the last published heartbeat is out of date. */
+    /** Whether the last published heartbeat is out of date. */
     boolean hasNews(Configuration configuration, String database) {
         return !published
                 .flatMap(Member::report)

@@ -64,8 +64,9 @@ public record HealthReport(
                 && problems.stream().noneMatch(problem -> problem.key().equals(key));
     }
 
-/** This report for a reader that knows more about why some problems have ended. */
-public HealthReport withResolutions(Function<Problem, Resolution> changed) {
-return new HealthReport(at, problems, unknownKinds, unknown, quorumLost, heartbeatSkipped, occurrences, changed);
-}
+    /** This report for a reader that knows more about why some problems have ended. */
+    public HealthReport withResolutions(Function<Problem, Resolution> changed) {
+        return new HealthReport(
+                at, problems, unknownKinds, unknown, quorumLost, heartbeatSkipped, occurrences, changed);
+    }
 }

@@ -36,8 +36,9 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
     private static final Set<String> OTHERS_OF_A_JOB =
             Set.of(HungRule.KIND, "killed-children", "long-pause", PingFailedRule.KIND);
 
-/** The kinds that are checked anew in each round, but only while their job is configured. */
-private static final Set<String> OF_A_CONFIGURED_JOB = Set.of("no-nodes", "magento-setup", "index-invalid", "view-stuck", "restored-run");
+    /** The kinds that are checked anew in each round, but only while their job is configured. */
+    private static final Set<String> OF_A_CONFIGURED_JOB =
+            Set.of("no-nodes", "magento-setup", "index-invalid", "view-stuck", "restored-run");
 
     private static final String MAGENTO_CRON = "magento-cron";
     /** The subject that stands for the Magento cron jobs that are not listed individually. */
@@ -58,9 +59,11 @@ private static final Set<String> OF_A_CONFIGURED_JOB = Set.of("no-nodes", "magen
             return isLive(ended.subject()) ? Resolution.RECOVERED : Resolution.REMOVED;
         }
         if (OF_A_CONFIGURED_JOB.contains(kind) && !ended.subject().equals("fleet")) {
-return fleet.configuration().indexers().containsKey(ended.subject()) ? Resolution.RECOVERED : Resolution.REMOVED;
-}
-if (kind.equals(TooFewNodesRule.KIND)) {
+            return fleet.configuration().indexers().containsKey(ended.subject())
+                    ? Resolution.RECOVERED
+                    : Resolution.REMOVED;
+        }
+        if (kind.equals(TooFewNodesRule.KIND)) {
             return TooFewNodesRule.hasSameMinimum(ended, fleet) ? Resolution.RECOVERED : Resolution.REMOVED;
         }
         if (!OF_A_RESULT.contains(kind) && !OF_A_WAIT.contains(kind) && !OTHERS_OF_A_JOB.contains(kind)) {

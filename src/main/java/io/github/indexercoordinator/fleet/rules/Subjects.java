@@ -22,8 +22,9 @@ public final class Subjects {
                         fleet.configuration().indexers().keySet().stream(),
                         fleet.liveNodes().stream().map(Member::name),
                         fleet.stores().stream().map(StoreStatus::name),
-                        fleet.configuration().magento().filter(MagentoSettings::monitorCron).stream().map(shop -> "cron"),
-Stream.of(ExecFailedRule.SUBJECT, "fleet"))
+                        fleet.configuration().magento().filter(MagentoSettings::monitorCron).stream()
+                                .map(shop -> "cron"),
+                        Stream.of(ExecFailedRule.SUBJECT, "fleet"))
                 .flatMap(names -> names)
                 .anyMatch(name::equals);
         return known

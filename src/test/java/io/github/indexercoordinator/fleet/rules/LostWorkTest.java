@@ -159,19 +159,18 @@ final class LostWorkTest {
         assertThat(shop.messages().contains("opened hung a")).isEqualTo(hung);
     }
 
+    @Test
+    void jobThatNeverRanStaysOverdueAfterAFlushAndARestart() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { expectEvery: 5m } }");
+        fleet.advanceSeconds(660);
 
-@Test
-void jobThatNeverRanStaysOverdueAfterAFlushAndARestart() throws Exception {
-ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { expectEvery: 5m } }");
-fleet.advanceSeconds(660);
+        shop.flush();
+        fleet.advanceSeconds(30);
+        shop.killNode("web1");
+        shop.startNode("web1");
+        fleet.advanceSeconds(120);
 
-shop.flush();
-fleet.advanceSeconds(30);
-shop.killNode("web1");
-shop.startNode("web1");
-fleet.advanceSeconds(120);
-
-assertThat(shop.problems()).containsExactly("overdue a");
-assertThat(shop.messages()).containsExactly("opened overdue a");
-}
+        assertThat(shop.problems()).containsExactly("overdue a");
+        assertThat(shop.messages()).containsExactly("opened overdue a");
+    }
 }

@@ -66,10 +66,20 @@ final class ResolutionsTest {
     void problemsOfARemovedJobOrNodeAreNotRecovered() throws Exception {
         HealthReport report = new SnapshotBuilder("").report();
 
-        assertThat(Stream.of("failing old_job", "no-nodes old_job", "reload-failed web9", "node-gone web9", "node-gone web2")
+        assertThat(Stream.of(
+                                "failing old_job",
+                                "no-nodes old_job",
+                                "reload-failed web9",
+                                "node-gone web9",
+                                "node-gone web2")
                         .map(key -> key.split(" ", 2))
                         .map(key -> report.resolutions().apply(Problem.warning(key[0], key[1], "text", ""))))
-                .containsExactly(Resolution.REMOVED, Resolution.REMOVED, Resolution.REMOVED, Resolution.REMOVED, Resolution.RECOVERED);
+                .containsExactly(
+                        Resolution.REMOVED,
+                        Resolution.REMOVED,
+                        Resolution.REMOVED,
+                        Resolution.REMOVED,
+                        Resolution.RECOVERED);
     }
 
     @Test
