@@ -147,7 +147,7 @@ final class TakeoverIT {
     @Test
     void theLockOfAnotherProgramIsNotTakenOver() throws Exception {
         fleet.start(3, SETTINGS);
-        fleet.probe().tell("set", "indexer_lock:price", "web9:4711:exec0exec0exec00", "px", 60_000);
+        fleet.probe().tell("set", "indexer_lock:price", "wrapper on web9", "px", 60_000);
         fleet.trigger("price", "t-1");
         eventually("all have skipped", () -> fleet.count("skipped", "price") == 3);
         fleet.probe().tell("pexpire", "indexer_lock:price", 1);
