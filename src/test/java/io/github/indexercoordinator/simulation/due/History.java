@@ -60,7 +60,7 @@ public final class History {
         facts = new Facts(world, store, findings);
         dueRuns = new DueRunCheck(world, facts, this::settings);
         pauses = new PauseCheck(world, facts);
-        problems = new ProblemCheck(world, facts, pauses, healthy);
+        problems = new ProblemCheck(world, facts, pauses, this::settings, healthy);
     }
 
     /** Runs one history, and prints everything that happens if it is traced. */

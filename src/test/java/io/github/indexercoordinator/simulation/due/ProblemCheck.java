@@ -3,10 +3,12 @@ package io.github.indexercoordinator.simulation.due;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.notify.RecordingNotifier;
 import io.github.indexercoordinator.simulation.World;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Problems and messages need a real cause, and they end only on evidence. */
@@ -27,6 +30,7 @@ final class ProblemCheck {
     private final World world;
     private final Facts facts;
     private final PauseCheck pauses;
+    private final Function<String, IndexerSettings> settings;
     private final boolean healthy;
     /** By node process, the problems that it has shown and not resolved, with the time of their first appearance. */
     private final Map<Host, Map<Problem.Key, Long>> shown = new HashMap<>();
@@ -45,7 +49,9 @@ final class ProblemCheck {
 
     private record Sighting(Host node, Problem.Key key) {}
 
-    ProblemCheck(World world, Facts facts, PauseCheck pauses, boolean healthy) {
+    ProblemCheck(
+            World world, Facts facts, PauseCheck pauses, Function<String, IndexerSettings> settings, boolean healthy) {
+        this.settings = settings;
         this.pauses = pauses;
         this.world = world;
         this.facts = facts;
@@ -189,9 +195,22 @@ final class ProblemCheck {
                         && !work.isRunning()
                         && work.outcome != Work.Outcome.SUCCEEDED
                         && isOpen(work));
-            case "overdue" -> pauses.isPaused(subject) || pauses.wasPauseLost(subject);
+            case "overdue" -> pauses.isPaused(subject) || pauses.wasPauseLost(subject) || ranInTime(subject);
             default -> false;
         };
+    }
+
+    /** Whether a run that the store has lost is recent enough for the job not to be overdue now. */
+    private boolean ranInTime(String job) {
+        long allowed = settings.apply(job)
+                        .policy()
+                        .expectEvery()
+                        .orElse(Duration.ZERO)
+                        .multipliedBy(2)
+                        .toNanos()
+                / 1000;
+        return facts.any(work ->
+                work.countsFor(job) && work.startedAt + allowed > world.now() && facts.lostDataSince(work.startedAt));
     }
 
     /** Whether no later run of the job has completed, or no later deployment has succeeded. */
