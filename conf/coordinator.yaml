@@ -110,6 +110,17 @@ history:
   maxLength: 50000
   keep: 7d
 
+# The runs of this node and their output, kept in its state directory.
+output:
+  # Runs are deleted at this age. Each job's newest run and newest failure are kept longer.
+  keep: 14d
+  # Of a run that prints more, the start and the end are kept.
+  maxRunSize: 20MB
+  # The limit for all runs together. 0: store nothing on disk.
+  maxSize: 1GB
+  # false: job output is not copied to the node's log.
+  log: true
+
 # See docs/magento.md.
 magento:
   # Magento's root directory. Its app/etc/env.php supplies the MySQL settings that are not set here.
@@ -180,6 +191,8 @@ defaults:
   timeout: 12h
   # Report a run as hung after this time. auto: twice the longest recent success, at least 15m. 0s: never.
   hungAfter: auto
+  # Exit codes that count as success.
+  successCodes: [0]
   waitForChildren: 5s
   # skip or queue
   whenBusy: skip
@@ -223,6 +236,7 @@ indexers:
   #  env: { MAGE_INDEXER_THREADS_COUNT: "4" }
   #  timeout: 2h
   #  hungAfter: 1h
+  #  successCodes: [0, 24]
   #  waitForChildren: 5s
   #  whenBusy: queue
   #  onInterrupt: repeat

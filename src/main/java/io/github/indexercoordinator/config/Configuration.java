@@ -22,6 +22,7 @@ import org.slf4j.event.Level;
  * @param maxRuns the limit on concurrent job runs on this node; 0 means no limit
  * @param settings the same values by key, for comparing and printing
  * @param minNodes the fewest live nodes that are no problem; 0 means that each gone node is one
+ * @param output how this node keeps the output of its runs
  */
 public record Configuration(
         Path file,
@@ -44,9 +45,10 @@ public record Configuration(
         int maxRuns,
         NotifySettings notifications,
         EffectiveSettings settings,
-        int minNodes) {
+        int minNodes,
+        OutputSettings output) {
 
-    /** A configuration that expects no particular number of nodes. */
+    /** A configuration with the default {@code minNodes} and {@code output}. */
     public Configuration(
             Path file,
             String node,
@@ -89,7 +91,8 @@ public record Configuration(
                 maxRuns,
                 notifications,
                 settings,
-                0);
+                0,
+                OutputSettings.DEFAULT);
     }
 
     /** A configuration without a limit on concurrent runs. */
@@ -208,6 +211,20 @@ public record Configuration(
 
     /** The stream of past events: its key without the namespace, and how much is kept. */
     public record HistorySettings(String stream, int maxLength, Duration keep) {}
+
+    /**
+     * How a node keeps its runs and their output on disk.
+     *
+     * @param keep the age at which a run is deleted, unless it is its job's newest run or newest failure
+     * @param maxRunSize the most bytes kept of one run's output
+     * @param maxSize the most bytes kept of all runs; 0 means that nothing is stored on disk
+     * @param log whether output is also copied to the node's log
+     */
+    public record OutputSettings(Duration keep, long maxRunSize, long maxSize, boolean log) {
+        /** The settings of a file without an {@code output} section. */
+        public static final OutputSettings DEFAULT =
+                new OutputSettings(Duration.ofDays(14), 20_000_000, 1_000_000_000, /* log= */ true);
+    }
 
     /** How long a stopping node waits for running commands before it ends them. */
     public record StopSettings(Duration waitFor) {}

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.Configuration.HttpSettings;
 import io.github.indexercoordinator.config.Configuration.LockSettings;
 import io.github.indexercoordinator.config.Configuration.LogSettings;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.Configuration.OutputSettings;
 import io.github.indexercoordinator.config.Configuration.StopSettings;
 import io.github.indexercoordinator.config.Configuration.TriggerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
@@ -28,6 +29,11 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
         LeaseReader leases = new LeaseReader(values, SlowestStore.of(redis, mysql));
         LockSettings lock = leases.lock();
         int minNodes = values.get(Schema.MIN_NODES);
+        OutputSettings output = new OutputSettings(
+                values.get(Schema.OUTPUT_KEEP),
+                values.get(Schema.OUTPUT_MAX_RUN_SIZE),
+                values.get(Schema.OUTPUT_MAX_SIZE),
+                values.get(Schema.OUTPUT_LOG));
         // The order matters: the hash, the warnings and the settings cover only the keys read before them.
         return new Configuration(
                 file.path(),
@@ -53,7 +59,8 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
                         values.get(Schema.NOTIFY_REMIND),
                         NotifyTargets.resolved(values, files)),
                 values.settings(file.text(), substitution.references()),
-                minNodes);
+                minNodes,
+                output);
     }
 
     private String node() {

@@ -76,6 +76,9 @@ public final class ConfigurationYaml {
     }
 
     private Object item(Object item) {
+        if (item instanceof Integer) {
+            return item;
+        }
         if (item instanceof Duration delay) {
             return Durations.show(delay);
         }

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param ping the URL of an external monitor, or {@link Secret#NONE}
  * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
  * @param expectSchedule when something else triggers the job; it replaces {@code expectEvery}
+ * @param successCodes the exit codes that count as success
  */
 public record JobPolicy(
         Duration waitForChildren,
@@ -26,7 +27,8 @@ public record JobPolicy(
         Optional<Duration> expectEvery,
         Secret ping,
         Optional<Duration> hungAfter,
-        Optional<Schedule> expectSchedule) {
+        Optional<Schedule> expectSchedule,
+        List<Integer> successCodes) {
     /** The policy of a job that sets none of these keys. */
     public static final JobPolicy DEFAULT = new JobPolicy(
             Duration.ofSeconds(5),
@@ -38,7 +40,7 @@ public record JobPolicy(
             Optional.empty(),
             Secret.NONE);
 
-    /** A policy with the automatic {@code hungAfter} and no {@code expectSchedule}. */
+    /** A policy with the default {@code hungAfter}, {@code expectSchedule} and {@code successCodes}. */
     public JobPolicy(
             Duration waitForChildren,
             OnInterrupt onInterrupt,
@@ -58,6 +60,7 @@ public record JobPolicy(
                 expectEvery,
                 ping,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of(0));
     }
 }

@@ -20,7 +20,8 @@ record JobPolicyReader(Values values) {
                 new Secret(values.get(Schema.DEFAULT_PING)),
                 values.get(Schema.DEFAULT_HUNG_AFTER),
                 values.get(Schema.DEFAULT_EXPECT_SCHEDULE)
-                        .map(cron -> new Schedule(cron, values.get(Schema.DEFAULT_SCHEDULE_ZONE))));
+                        .map(cron -> new Schedule(cron, values.get(Schema.DEFAULT_SCHEDULE_ZONE))),
+                values.get(Schema.DEFAULT_SUCCESS_CODES));
     }
 
     JobPolicy read(String id, JobPolicy defaults, ZoneId zone) {
@@ -44,7 +45,8 @@ record JobPolicyReader(Values values) {
                         .filter(every -> slots.isEmpty()),
                 new Secret(values.of(id, Schema.PING, defaults.ping().value()).replace("{indexer}", id)),
                 values.of(id, Schema.HUNG_AFTER, defaults.hungAfter()),
-                slots);
+                slots,
+                values.of(id, Schema.SUCCESS_CODES, defaults.successCodes()));
     }
 
     private static Optional<Duration> unlessZero(Duration duration) {

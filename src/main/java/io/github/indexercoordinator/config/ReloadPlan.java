@@ -109,6 +109,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                 loaded.maxRuns(),
                 loaded.notifications(),
                 settings,
-                loaded.minNodes());
+                loaded.minNodes(),
+                active.output());
     }
 }

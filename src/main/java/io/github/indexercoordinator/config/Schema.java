@@ -13,6 +13,7 @@ import static io.github.indexercoordinator.config.Types.wholeNumber;
 import static io.github.indexercoordinator.config.Types.zone;
 
 import io.github.indexercoordinator.config.Configuration.LogSettings;
+import io.github.indexercoordinator.config.Configuration.OutputSettings;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -103,6 +104,14 @@ final class Schema {
     static final Key<Integer> HISTORY_MAX_LENGTH = shared("history.maxLength", wholeNumber(1, 100_000_000), 50_000);
     static final Key<Duration> HISTORY_KEEP = shared("history.keep", TTL, Duration.ofDays(7));
 
+    static final Key<Duration> OUTPUT_KEEP = own("output.keep", TTL, OutputSettings.DEFAULT.keep());
+    static final Key<Long> OUTPUT_MAX_RUN_SIZE = own(
+            "output.maxRunSize",
+            Types.size().where(it -> it >= 1000, "be at least 1KB"),
+            OutputSettings.DEFAULT.maxRunSize());
+    static final Key<Long> OUTPUT_MAX_SIZE = own("output.maxSize", Types.size(), OutputSettings.DEFAULT.maxSize());
+    static final Key<Boolean> OUTPUT_LOG = own("output.log", truth(), OutputSettings.DEFAULT.log());
+
     static final Key<String> MAGENTO_ROOT = own("magento.root", text(), "");
     static final Key<Boolean> MAGENTO_DISCOVER = shared("magento.discover", truth(), false);
     static final Key<Boolean> MAGENTO_INDEX_CRON = shared("magento.indexCron", truth(), false);
@@ -167,6 +176,8 @@ final class Schema {
             sharedIfSet("defaults.expectSchedule", CronExpression.type(), Optional.empty());
     static final Key<Optional<Duration>> DEFAULT_HUNG_AFTER =
             sharedIfSet("defaults.hungAfter", Types.durationOrAutomatic(), Optional.empty());
+    static final Key<List<Integer>> DEFAULT_SUCCESS_CODES =
+            sharedIfSet("defaults.successCodes", Types.exitCodes(), JobPolicy.DEFAULT.successCodes());
     static final Key<String> DEFAULT_PING = own("defaults.ping", Types.httpUrl(secret()), "");
     static final Key<Map<String, String>> DEFAULT_ENVIRONMENT = own("defaults.env", variables(), Map.of());
 
@@ -190,6 +201,7 @@ final class Schema {
     static final Key<Duration> EXPECT_EVERY = perIndexer(DEFAULT_EXPECT_EVERY);
     static final Key<Optional<CronExpression>> EXPECT_SCHEDULE = perIndexer(DEFAULT_EXPECT_SCHEDULE);
     static final Key<Optional<Duration>> HUNG_AFTER = perIndexer(DEFAULT_HUNG_AFTER);
+    static final Key<List<Integer>> SUCCESS_CODES = perIndexer(DEFAULT_SUCCESS_CODES);
     static final Key<String> PING = perIndexer(DEFAULT_PING);
     static final Key<List<String>> GROUP = shared(ANY_INDEXER + ".group", groups(INDEXER_ID), List.of());
     static final Key<Map<String, String>> ENVIRONMENT = perIndexer(DEFAULT_ENVIRONMENT);

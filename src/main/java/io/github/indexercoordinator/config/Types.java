@@ -53,6 +53,20 @@ final class Types {
         return duration().where(it -> it.compareTo(shortest) >= 0, "be at least " + Durations.show(shortest));
     }
 
+    static ValueType<Long> size() {
+        return ValueType.scalar(Sizes::read, Sizes::show);
+    }
+
+    /** One or more exit codes, sorted so that their order does not change the configuration hash. */
+    static ValueType<List<Integer>> exitCodes() {
+        ValueType<List<Integer>> codes =
+                listOf(wholeNumber(0, 255)).where(it -> !it.isEmpty(), "name at least one exit code");
+        return new ValueType<>(
+                codes.form(),
+                given -> codes.read(given).stream().distinct().sorted().toList(),
+                codes.shown());
+    }
+
     static ValueType<Integer> wholeNumber(int least, int most) {
         return ValueType.scalar(Types::wholeNumber, String::valueOf)
                 .where(it -> it >= least && it <= most, "be from " + least + " to " + most);

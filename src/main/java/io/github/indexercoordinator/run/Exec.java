@@ -317,9 +317,12 @@ public final class Exec implements Lease.Listener {
     private void ended(LeasedWork leased, LastRun run, Ending ending, Duration worked) {
         workload.exited(ending);
         boolean stopped = leaseLost || !ending.byItself();
-        RunOutcome byExitCode = ending.exitCode() == 0 ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
+        RunResult own = order.info().kind() == RunKind.EXEC
+                ? RunResult.of(ending.exitCode(), order.target().successCodes())
+                : RunResult.of(ending.exitCode());
+        RunOutcome byExitCode = own.succeeded() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
         RunOutcome ownOutcome = workload.hasResult() ? byExitCode : RunOutcome.INTERRUPTED;
-        Optional<RunResult> exit = Optional.of(RunResult.of(ending.exitCode())).filter(code -> workload.hasResult());
+        Optional<RunResult> exit = Optional.of(own).filter(code -> workload.hasResult());
         release(leased, endOf(run, stopped ? RunOutcome.LOCK_LOST : ownOutcome), exit, worked)
                 .onSuccess(free -> result.tryComplete(new Result.Ended(ending.exitCode(), stopped)));
     }

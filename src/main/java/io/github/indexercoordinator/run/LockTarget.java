@@ -2,6 +2,7 @@ package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.RunKind;
@@ -30,13 +31,15 @@ import java.util.stream.Stream;
  *     For a deployment, its own lock comes first.
  * @param lockKey the Redis key of the first {@linkplain #named named} lock
  * @param groupMembers the jobs of each group among the locks
+ * @param successCodes those of the first named job; they apply only to an {@code exec} of that job alone
  */
 public record LockTarget(
         List<String> locks,
         String lockKey,
         LeaseTerms terms,
         Duration waitForChildren,
-        Map<String, List<String>> groupMembers) {
+        Map<String, List<String>> groupMembers,
+        List<Integer> successCodes) {
     private static final Pattern APPLICATION_NAME = Pattern.compile("[!-~]{1," + Limits.LOCK_NAME_CHARACTERS + "}");
 
     /** Durations that are only valid together. */
@@ -85,7 +88,11 @@ public record LockTarget(
                         .map(job -> job.policy().waitForChildren())
                         .max(Comparator.naturalOrder())
                         .orElse(Duration.ZERO),
-                groups);
+                groups,
+                Optional.ofNullable(configuration.indexers().get(names.get(0)))
+                        .map(IndexerSettings::policy)
+                        .orElse(JobPolicy.DEFAULT)
+                        .successCodes());
     }
 
     /** The locks of {@code exec --all}. The configuration must have a job. */
@@ -93,7 +100,8 @@ public record LockTarget(
         LockTarget jobs = of(configuration, List.copyOf(configuration.indexers().keySet()));
         List<String> locks =
                 Stream.concat(Stream.of(Deployment.LOCK), jobs.locks.stream()).toList();
-        return new LockTarget(locks, jobs.lockKey, jobs.terms, jobs.waitForChildren, jobs.groupMembers);
+        return new LockTarget(
+                locks, jobs.lockKey, jobs.terms, jobs.waitForChildren, jobs.groupMembers, jobs.successCodes);
     }
 
     /** The kind of an {@code exec} with these job names and {@code group.NAME}s. */

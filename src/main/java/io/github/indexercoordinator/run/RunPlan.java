@@ -36,8 +36,8 @@ public interface RunPlan {
         record Done(RunResult result) implements Next {}
     }
 
-    /** One command, and exit code 0 is success. */
-    static RunPlan of(List<String> words) {
+    /** One command, which succeeds if it exits with one of these codes. */
+    static RunPlan of(List<String> words, List<Integer> successCodes) {
         return new RunPlan() {
             @Override
             public Future<Next> begin() {
@@ -51,7 +51,7 @@ public interface RunPlan {
 
             @Override
             public Future<Next> ended(int exitCode) {
-                return Future.succeededFuture(new Next.Done(RunResult.of(exitCode)));
+                return Future.succeededFuture(new Next.Done(RunResult.of(exitCode, successCodes)));
             }
         };
     }

@@ -6,7 +6,8 @@ import io.github.indexercoordinator.config.IndexerSettings;
 @FunctionalInterface
 public interface RunPlans {
     /** Each run is its indexer's command. */
-    RunPlans ONE_COMMAND = (run, settings) -> RunPlan.of(settings.command());
+    RunPlans ONE_COMMAND =
+            (run, settings) -> RunPlan.of(settings.command(), settings.policy().successCodes());
 
     /** The plan of a run. */
     RunPlan of(RunStart run, IndexerSettings settings);

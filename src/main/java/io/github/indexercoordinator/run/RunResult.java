@@ -38,7 +38,12 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
 
     /** Exit code 0 is success. */
     public static RunResult of(int exitCode) {
-        return new RunResult(exitCode, exitCode == 0, Optional.empty(), List.of());
+        return of(exitCode, List.of(0));
+    }
+
+    /** The result of a command that is judged by its exit code alone. */
+    static RunResult of(int exitCode, List<Integer> successCodes) {
+        return new RunResult(exitCode, successCodes.contains(exitCode), Optional.empty(), List.of());
     }
 
     /** The detail may quote an error that the command stored in Magento's database. */

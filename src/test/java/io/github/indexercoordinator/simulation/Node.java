@@ -209,8 +209,8 @@ final class Node {
     private void exec(String indexer, Optional<String> resumed, CommandLauncher launcher) {
         int now = life;
         IndexerSettings terms = settings(indexer);
-        LockTarget target =
-                new LockTarget(terms.lockNames(), "", LockTarget.LeaseTerms.of(terms), Duration.ZERO, Map.of());
+        LockTarget target = new LockTarget(
+                terms.lockNames(), "", LockTarget.LeaseTerms.of(terms), Duration.ZERO, Map.of(), List.of(0));
         Duration patience = Duration.ofSeconds(20);
         new Exec(
                         new Exec.Order(target, patience, patience, RunInfo.exec("n" + id), resumed.isPresent()),

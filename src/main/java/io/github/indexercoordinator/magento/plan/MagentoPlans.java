@@ -42,7 +42,8 @@ public record MagentoPlans(
         }
         return ReindexCommand.in(settings.command())
                 .map(command -> reindex(run, settings, command, current, states))
-                .orElseGet(() -> RunPlan.of(settings.command()));
+                .orElseGet(
+                        () -> RunPlan.of(settings.command(), settings.policy().successCodes()));
     }
 
     private RunPlan reindex(

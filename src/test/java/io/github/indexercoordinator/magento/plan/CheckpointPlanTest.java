@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class CheckpointPlanTest {
     @Test
     void failedCheckpointNeitherPreventsNorFailsTheReindex() {
-        RunPlan plan = new CheckpointPlan(List.of("checkpoint"), RunPlan.of(List.of("reindex")));
+        RunPlan plan = new CheckpointPlan(List.of("checkpoint"), RunPlan.of(List.of("reindex"), List.of(0)));
 
         assertThat(answer(plan.begin())).isEqualTo(new Next.Command(List.of("checkpoint"), Duration.ZERO));
         assertThat(answer(plan.ended(255))).isEqualTo(new Next.Command(List.of("reindex"), Duration.ZERO));
