@@ -15,6 +15,9 @@ maxRuns: 0
 # Fewer running nodes for 2 minutes are a critical problem, and a single dead node is none. 0: report each dead node.
 minNodes: 0
 
+# Files with more jobs, relative to this file, such as ["jobs.d/*.yaml"]. Each has "indexers", and may have "defaults".
+include: []
+
 redis:
   # standalone, sentinel, cluster, redlock (3, 5 or 7 independent servers) or none. See docs/redis.md.
   # With none, locks are kept in MySQL. Without MySQL they are in memory and exclude no other node.

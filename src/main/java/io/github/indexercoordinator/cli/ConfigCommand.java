@@ -31,10 +31,11 @@ final class ConfigCommand extends Subcommand {
             })
     void check() throws ConfigurationException {
         Configuration configuration = load(Purpose.NODE);
-        PermissionChecks.writable(configuration.file()).forEach(finding -> note("warning: " + finding.line()));
+        PermissionChecks.writable(configuration).forEach(finding -> note("warning: " + finding.line()));
         int jobs = configuration.indexers().size();
         say(configuration.file() + " is valid: " + jobs + (jobs == 1 ? " job" : " jobs") + ", hash "
                 + configuration.hash());
+        configuration.settings().files().stream().skip(1).forEach(file -> say("included: " + file));
         Instant now = Instant.now();
         ZoneChecks.ofHost(root.host().environment())
                 .of(configuration, now)

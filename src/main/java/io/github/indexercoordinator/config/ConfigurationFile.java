@@ -35,6 +35,24 @@ record ConfigurationFile(Path path, String text) {
         return read(variable.isEmpty() ? search(elsewhere) : workingDirectory.resolve(variable));
     }
 
+    /** Unlike the main file, an included one cannot be a pipe: a glob could match one by accident, and block the load. */
+    static ConfigurationFile readIncluded(Path path) throws ConfigurationException {
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw fault(path + ": is not a regular file; change include so that it matches only files");
+        }
+        return read(path);
+    }
+
+    /** The directory at which relative paths start. */
+    Path folder() {
+        Path folder = path.toAbsolutePath().getParent();
+        return folder == null ? path : folder;
+    }
+
+    int bytes() {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
     private static Path search(List<Path> places) throws ConfigurationException {
         return places.stream().filter(Files::exists).findFirst().orElseThrow(() -> nowhere(places));
     }

@@ -67,30 +67,46 @@ public final class ConfigurationLoader implements ConfigurationSource {
 
     @Override
     public Configuration load(@Nullable Path file, Purpose purpose) throws ConfigurationException {
-        return parse(ConfigurationFile.find(file, environment, workingDirectory, elsewhere), purpose);
+        ConfigurationFile main = ConfigurationFile.find(file, environment, workingDirectory, elsewhere);
+        return parse(main, values -> new IncludeSearch(values).read(main), purpose);
     }
 
     /**
-     * Reads the Magento installation again. Edits to the file since it was loaded are ignored: they wait for a reload.
+     * Reads the Magento installation again. Edits to the files since they were loaded are ignored: they wait for a reload.
      *
      * @throws ConfigurationException if the installation cannot be read or conflicts with the file
      */
     public Configuration rediscover(Configuration active) throws ConfigurationException {
-        return parse(new ConfigurationFile(active.file(), active.settings().source()), Purpose.NODE);
+        List<ConfigurationFile> sources = active.settings().sources();
+        ConfigurationFile main = sources.isEmpty() ? new ConfigurationFile(active.file(), "") : sources.get(0);
+        return parse(main, values -> sources.stream().skip(1).toList(), Purpose.NODE);
     }
 
-    private Configuration parse(ConfigurationFile found, Purpose purpose) throws ConfigurationException {
+    /** Supplies the included files, once the main file's values are known. */
+    @FunctionalInterface
+    private interface Includes {
+        List<ConfigurationFile> read(Values values) throws ConfigurationException;
+    }
+
+    private Configuration parse(ConfigurationFile found, Includes includes, Purpose purpose)
+            throws ConfigurationException {
         Document document = Document.empty(Place.file(found.path()));
         Faults faults = new Faults();
         Values values = new Values(document, faults);
-        Path folder = folderOf(found.path());
+        Path folder = found.folder();
         MagentoReader magento = new MagentoReader(values, document, folder, installations);
         Substitution substitution = new Substitution(environment);
         new YamlSource(document, substitution, faults, purpose).read(found.text());
+        new EnvironmentSource(document, faults).read(Variables.of(Schema.INCLUDE), environment);
+        List<ConfigurationFile> sources = new ArrayList<>(List.of(found));
+        for (ConfigurationFile file : includes.read(values)) {
+            IncludedJobs.read(file, environment, faults, purpose).addTo(document, substitution);
+            sources.add(file);
+        }
         List<String> warnings = overlay(substitution, document, faults, magento);
         NamedFiles files = new NamedFiles(values, folder);
         Configuration configuration = new ConfigurationReader(values, files, substitution, hostName)
-                .read(found, document.indexers().keySet(), magento.settings(), warnings);
+                .read(sources, document.indexers().keySet(), magento.settings(), warnings);
         faults.throwIfAny(configuration);
         return configuration;
     }
@@ -110,11 +126,6 @@ public final class ConfigurationLoader implements ConfigurationSource {
         magento.completeExtensionJob();
         Variables.warning(environment, known.keySet(), substitution.used()).ifPresent(warnings::add);
         return warnings;
-    }
-
-    private static Path folderOf(Path file) {
-        Path folder = file.toAbsolutePath().getParent();
-        return folder == null ? file : folder;
     }
 
     private static List<Path> besideProgram() {

@@ -22,12 +22,18 @@ import java.util.stream.Stream;
 /** Makes the records of typed values. */
 record ConfigurationReader(Values values, NamedFiles files, Substitution substitution, Supplier<String> hostName) {
 
+    /** @param sources the main file, then the included ones */
     Configuration read(
-            ConfigurationFile file, Iterable<String> ids, Optional<MagentoSettings> magento, List<String> warnings) {
+            List<ConfigurationFile> sources,
+            Iterable<String> ids,
+            Optional<MagentoSettings> magento,
+            List<String> warnings) {
         RedisSettings redis = new RedisReader(values, files).read();
         Optional<MysqlSettings> mysql = new MysqlReader(values, files).read();
         LeaseReader leases = new LeaseReader(values, SlowestStore.of(redis, mysql));
         LockSettings lock = leases.lock();
+        ConfigurationFile file = sources.get(0);
+        var unused = values.get(Schema.INCLUDE); // Only keys that were read appear in the settings.
         int minNodes = values.get(Schema.MIN_NODES);
         OutputSettings output = new OutputSettings(
                 values.get(Schema.OUTPUT_KEEP),
@@ -51,14 +57,14 @@ record ConfigurationReader(Values values, NamedFiles files, Substitution substit
                 door(file.path()),
                 new LogSettings(values.get(Schema.LOG_FORMAT), values.get(Schema.LOG_LEVEL)),
                 indexers(ids, leases, lock),
-                values.settings(file.text(), substitution.references()).hash(),
+                values.settings(sources, substitution.references()).hash(),
                 Stream.concat(warnings.stream(), values.warnings().stream()).toList(),
                 values.get(Schema.MAX_RUNS),
                 new NotifySettings(
                         values.get(Schema.NOTIFY_FAILURES),
                         values.get(Schema.NOTIFY_REMIND),
                         NotifyTargets.resolved(values, files)),
-                values.settings(file.text(), substitution.references()),
+                values.settings(sources, substitution.references()),
                 minNodes,
                 output);
     }

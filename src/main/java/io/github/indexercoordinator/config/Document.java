@@ -12,9 +12,11 @@ import java.util.Set;
  * @param values by path
  * @param indexers by id, in the order of the file
  * @param found what no person wrote: paths of values, and ids of indexers
+ * @param inherited the paths of job values that come from the {@code defaults} of an included file
  */
-record Document(Place file, Map<String, Given> values, Map<String, Place> indexers, Set<String> found) {
+record Document(
+        Place file, Map<String, Given> values, Map<String, Place> indexers, Set<String> found, Set<String> inherited) {
     static Document empty(Place file) {
-        return new Document(file, new LinkedHashMap<>(), new LinkedHashMap<>(), new HashSet<>());
+        return new Document(file, new LinkedHashMap<>(), new LinkedHashMap<>(), new HashSet<>(), new HashSet<>());
     }
 }

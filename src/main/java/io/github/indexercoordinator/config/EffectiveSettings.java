@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** The value of every key after defaults, variables and Magento's settings were applied. Immutable. */
 public final class EffectiveSettings {
     /** For a configuration that was built in code. */
-    static final EffectiveSettings NONE = new EffectiveSettings("", Map.of(), List.of());
+    static final EffectiveSettings NONE = new EffectiveSettings(List.of(), Map.of(), List.of());
 
     private static final int HASH_DIGITS = 8;
 
-    private final String source;
+    private final List<ConfigurationFile> sources;
     private final Map<String, Setting> byPath;
     private final List<Substitution.Reference> references;
 
@@ -26,15 +27,21 @@ public final class EffectiveSettings {
      */
     record Setting(Object value, String text, Optional<String> hashed) {}
 
-    EffectiveSettings(String source, Map<String, Setting> byPath, List<Substitution.Reference> references) {
+    EffectiveSettings(
+            List<ConfigurationFile> sources, Map<String, Setting> byPath, List<Substitution.Reference> references) {
         this.references = references;
-        this.source = source;
+        this.sources = List.copyOf(sources);
         this.byPath = Collections.unmodifiableMap(new TreeMap<>(byPath));
     }
 
-    /** The text of the file when it was loaded. */
-    String source() {
-        return source;
+    /** The main file and then the included ones, as they were when loaded. */
+    List<ConfigurationFile> sources() {
+        return sources;
+    }
+
+    /** The main file and then the included ones. */
+    public List<Path> files() {
+        return sources.stream().map(ConfigurationFile::path).toList();
     }
 
     Map<String, Setting> byPath() {

@@ -18,7 +18,7 @@ record ExpectationWarnings(Values values) {
 
     void check(IndexerSettings job) {
         String id = job.id();
-        if (values.has(Schema.EXPECT_EVERY.of(id))
+        if (values.isOwn(id, Schema.EXPECT_EVERY)
                 && job.policy().expectSchedule().isPresent()) {
             values.warn(Schema.EXPECT_EVERY.of(id), "has no effect together with expectSchedule; remove one of them");
         }

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.config;
 
 import java.nio.file.Path;
 
-/** Where something was written: a file, one of its lines, or an environment variable. Sorts files before variables, by line. */
+/** Where something was written: a file, one of its lines, or an environment variable. Sorts files by name and line, and variables last. */
 record Place(String name, int line) implements Comparable<Place> {
     private static final int WHOLE_FILE = 0;
     private static final int VARIABLE = Integer.MAX_VALUE;
@@ -26,7 +26,10 @@ record Place(String name, int line) implements Comparable<Place> {
 
     @Override
     public int compareTo(Place other) {
-        return Integer.compare(line, other.line);
+        if (isVariable() || other.isVariable() || name.equals(other.name)) {
+            return Integer.compare(line, other.line);
+        }
+        return name.compareTo(other.name);
     }
 
     @Override

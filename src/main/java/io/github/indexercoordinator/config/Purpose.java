@@ -14,8 +14,8 @@ public enum Purpose {
     NOTIFY;
 
     private static final Pattern CLIENT_KEYS = Pattern.compile(
-            "node|namespace|(redis|mysql|lock|triggers|events|history|magento)\\..*|door\\.socket|http\\.(host|port)"
-                    + "|indexers\\.\\*\\.(group|ttl|heartbeat|killGrace)");
+            "node|namespace|include|(redis|mysql|lock|triggers|events|history|magento)\\..*|door\\.socket|http\\.(host|port)"
+                    + "|indexers\\.\\*\\.(group|ttl|heartbeat|killGrace|successCodes)|defaults\\.successCodes");
 
     boolean needs(Key<?> key) {
         return switch (this) {

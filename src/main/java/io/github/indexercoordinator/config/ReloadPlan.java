@@ -19,6 +19,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
     private static final List<Key<?>> RELOADABLE_KEYS = List.of(
             Schema.MAX_RUNS,
             Schema.MIN_NODES,
+            Schema.INCLUDE,
             Schema.LOCK_TTL,
             Schema.LOCK_HEARTBEAT,
             Schema.LOCK_MIN_INTERVAL,
@@ -34,13 +35,10 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
     /**
      * Compares the two configurations.
      *
-     * @throws ConfigurationException if the file is empty, or its leases are too short for the active store timeouts
+     * @throws ConfigurationException if a file has become empty, or its leases are too short for the active store timeouts
      */
     public static ReloadPlan of(Configuration active, Configuration loaded) throws ConfigurationException {
-        if (loaded.settings().source().isBlank() && !active.settings().source().isBlank()) {
-            // Usually a file that is being written, or a full disk. Applying it would remove every job.
-            throw new ConfigurationException(List.of(loaded.file() + ": is empty; restore it and reload again"));
-        }
+        refuseEmptiedFiles(active.settings(), loaded.settings());
         Map<String, Setting> settings = new HashMap<>(loaded.settings().byPath());
         List<String> restartRequired = new ArrayList<>();
         active.settings().byPath().forEach((path, setting) -> {
@@ -62,10 +60,25 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                         active,
                         loaded,
                         new EffectiveSettings(
-                                loaded.settings().source(),
+                                loaded.settings().sources(),
                                 settings,
                                 loaded.settings().references())),
                 restartRequired);
+    }
+
+    /** Such a file is usually being written, or its disk is full. Applying it would remove its jobs. */
+    private static void refuseEmptiedFiles(EffectiveSettings active, EffectiveSettings loaded)
+            throws ConfigurationException {
+        for (ConfigurationFile file : loaded.sources()) {
+            if (file.text().isBlank()
+                    && active.sources().stream()
+                            .anyMatch(before -> before.path().equals(file.path())
+                                    && !before.text().isBlank())) {
+                boolean main = file.equals(loaded.sources().get(0));
+                throw new ConfigurationException(List.of(file.path() + ": is empty; "
+                        + (main ? "restore" : "restore or delete") + " it and reload again"));
+            }
+        }
     }
 
     private static boolean isReloadable(String path) {

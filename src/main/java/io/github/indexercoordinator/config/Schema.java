@@ -31,6 +31,7 @@ import org.slf4j.event.Level;
  */
 final class Schema {
     static final String INDEXERS = "indexers";
+    static final String DEFAULTS = "defaults";
     static final String ANY_INDEXER = INDEXERS + ".*";
     static final String INDEXER_ID = "[A-Za-z0-9_.-]{1,64}";
     static final String VARIABLE_PREFIX = "COORDINATOR_";
@@ -50,6 +51,13 @@ final class Schema {
     static final Key<String> NAMESPACE = shared("namespace", PART, "");
     static final Key<Integer> MAX_RUNS = own("maxRuns", wholeNumber(0, 100_000), 0);
     static final Key<Integer> MIN_NODES = own("minNodes", wholeNumber(0, 100_000), 0);
+
+    static final Key<List<String>> INCLUDE = own(
+            "include",
+            Types.listOf(text().where(
+                            it -> !it.isBlank() && !it.contains("**"),
+                            "name a file, or be a glob without ** such as jobs.d/*.yaml")),
+            List.of());
 
     static final Key<RedisSettings.Topology> REDIS_TOPOLOGY =
             shared("redis.topology", choice(RedisSettings.Topology.class), RedisSettings.Topology.STANDALONE);

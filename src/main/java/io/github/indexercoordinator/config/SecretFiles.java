@@ -27,13 +27,14 @@ public final class SecretFiles {
 
     private SecretFiles() {}
 
-    /** Includes the configuration file only if a secret is written in it, as opposed to a variable or env.php. */
+    /** Includes a configuration file only if a secret is written in it, as opposed to a variable or env.php. */
     public static Set<Path> of(Configuration configuration) {
         Set<Path> files = new LinkedHashSet<>();
         try {
-            Node root = YamlParser.parse(configuration.settings().source(), Place.file(configuration.file()));
-            if (containsSecret("", root, new HashSet<>())) {
-                files.add(configuration.file());
+            for (ConfigurationFile file : configuration.settings().sources()) {
+                if (containsSecret("", YamlParser.parse(file.text(), Place.file(file.path())), new HashSet<>())) {
+                    files.add(file.path());
+                }
             }
         } catch (UnfitException e) {
             throw new IllegalStateException("a loaded configuration is valid YAML", e);

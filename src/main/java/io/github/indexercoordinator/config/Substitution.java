@@ -43,6 +43,11 @@ final class Substitution {
         return reference.appendTail(result).toString();
     }
 
+    /** Records references that were replaced in a different file as references of the key with this path. */
+    void adopt(List<Reference> others, String path) {
+        others.forEach(other -> references.add(new Reference(path, other.name(), other.value(), other.resolved())));
+    }
+
     List<Reference> references() {
         return List.copyOf(references);
     }

@@ -45,6 +45,11 @@ final class Values {
         return document.values().containsKey(path);
     }
 
+    /** Whether a job sets this key itself, as opposed to inheriting it. */
+    boolean isOwn(String job, Key<?> key) {
+        return has(key.of(job)) && !document.inherited().contains(key.of(job));
+    }
+
     /** Where a key stands; the file if it is not given. */
     Place place(String path) {
         Given given = document.values().get(path);
@@ -76,8 +81,8 @@ final class Values {
     }
 
     /** Every value that was read so far. */
-    EffectiveSettings settings(String source, List<Substitution.Reference> references) {
-        return new EffectiveSettings(source, settings, references);
+    EffectiveSettings settings(List<ConfigurationFile> sources, List<Substitution.Reference> references) {
+        return new EffectiveSettings(sources, settings, references);
     }
 
     private <T> T get(Key<T> key, String path, T otherwise, boolean discovered) {

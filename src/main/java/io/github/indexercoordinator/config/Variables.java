@@ -36,8 +36,12 @@ final class Variables {
         return known;
     }
 
-    /**
-     * Whether this value is not meant for the key: Kubernetes announces a service named like us, and the command line
+    /** The variable of one key that belongs to no job. */
+    static Map<String, List<Target>> of(Key<?> key) {
+        return Map.of(key.variable(), List.of(new Target(key, key.path())));
+    }
+
+    /** * Whether this value is not meant for the key: Kubernetes announces a service named like us, and the command line
      * takes the URL of a node from the variable that otherwise names this node.
      */
     static boolean isForeign(String name, String value) {

@@ -20,6 +20,7 @@ final class YamlSource {
     private final Substitution substitution;
     private final Faults faults;
     private final Purpose purpose;
+    private boolean included;
 
     YamlSource(Document document, Substitution substitution, Faults faults, Purpose purpose) {
         this.document = document;
@@ -34,6 +35,12 @@ final class YamlSource {
         } catch (UnfitException e) {
             faults.add(document.file(), "", e);
         }
+    }
+
+    /** Reads a file that may contain only {@code indexers} and {@code defaults}. */
+    void readIncluded(String text) {
+        included = true;
+        read(text);
     }
 
     private YamlValues values(String path) {
@@ -76,6 +83,11 @@ final class YamlSource {
         Integer first = lines.putIfAbsent(name, place.line());
         if (first != null && !name.endsWith("…")) {
             faults.add(place, join(path, name), "is given twice, first on line " + first);
+        } else if (included && path.isEmpty() && !name.equals(Schema.INDEXERS) && !name.equals(Schema.DEFAULTS)) {
+            faults.add(
+                    place,
+                    name,
+                    "an included file may contain only indexers and defaults; put jobs under indexers, and other settings in the main file");
         } else if (schemaPath.equals(Schema.INDEXERS)) {
             indexer(name, place, entry.getValueNode());
         } else {
@@ -180,7 +192,10 @@ final class YamlSource {
                                 .orElse("") + "valid here: " + String.join(", ", Schema.namesIn(section)));
     }
 
-    private static String example(String section) {
+    private String example(String section) {
+        if (included && section.isEmpty()) {
+            return Schema.INDEXERS;
+        }
         return section.equals(Schema.INDEXERS)
                 ? "catalog_product_price"
                 : Schema.namesIn(section).iterator().next();

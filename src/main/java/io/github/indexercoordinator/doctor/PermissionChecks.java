@@ -23,7 +23,7 @@ public final class PermissionChecks {
 
     /** Read access for the group is accepted: it is how the node reads a file that root owns. */
     public static List<Finding> of(Configuration configuration) {
-        List<Finding> findings = new ArrayList<>(writable(configuration.file()));
+        List<Finding> findings = new ArrayList<>(writable(configuration));
         for (Path file : SecretFiles.of(configuration)) {
             try {
                 if (Files.isRegularFile(file) && (mode(file) & OTHERS_READ) != 0) {
@@ -39,8 +39,16 @@ public final class PermissionChecks {
         return findings;
     }
 
+    /** Checks the main file and the included ones. */
+    public static List<Finding> writable(Configuration configuration) {
+        return configuration.settings().files().stream()
+                .flatMap(file -> writable(file).stream())
+                .distinct()
+                .toList();
+    }
+
     /** Checks the file, and the directories in which it or a link to it could be replaced. */
-    public static List<Finding> writable(Path file) {
+    static List<Finding> writable(Path file) {
         if (!Files.isRegularFile(file)) {
             return List.of();
         }

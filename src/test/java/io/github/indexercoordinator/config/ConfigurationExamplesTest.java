@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.github.indexercoordinator.testing.MarkdownPage;
 import java.io.IOException;
@@ -24,7 +23,8 @@ final class ConfigurationExamplesTest {
 
     private final LoadedConfiguration loader;
 
-    ConfigurationExamplesTest(@TempDir Path folder) {
+    ConfigurationExamplesTest(@TempDir Path folder) throws IOException {
+        Files.createDirectory(folder.resolve("jobs.d"));
         loader = new LoadedConfiguration(folder, ConfigurationExamplesTest::shop);
         for (String file : List.of("redis-password", "sentinel-password", "mysql-password")) {
             loader.write(file, "secret");
@@ -40,10 +40,10 @@ final class ConfigurationExamplesTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void exampleInTheManualLoads(String yaml) {
-        assertThatCode(() -> loader.of(yaml, Map.of("API_KEY", "secret")))
+    void exampleInTheManualLoadsWithoutAWarning(String yaml) {
+        assertThat(loader.of(yaml, Map.of("API_KEY", "secret")).warnings())
                 .as(yaml)
-                .doesNotThrowAnyException();
+                .isEmpty();
     }
 
     @Test

@@ -30,7 +30,7 @@ class ConfigurationFaultsTest {
                 arguments(
                         "heartbeat: 10s",
                         "1: heartbeat: unknown key; did you mean lock.heartbeat? Keys valid here: node, "
-                                + "namespace, maxRuns, minNodes, redis, mysql, lock, triggers, events, history, output, magento, "
+                                + "namespace, maxRuns, minNodes, include, redis, mysql, lock, triggers, events, history, output, magento, "
                                 + "stop, http, door, log, notify, defaults, indexers"),
                 arguments("indexer: {}", "1: indexer: unknown key; did you mean indexers?"),
                 arguments("stop: { patience: 1s }", "1: stop.patience: unknown key; valid here: wait"),
@@ -44,7 +44,7 @@ class ConfigurationFaultsTest {
                         "1: indexers.a.time-out: unknown key; did you mean indexers.a.timeout?"),
                 arguments(
                         "\"a\\nb\": 1",
-                        "1: a\\u000ab: unknown key; valid here: node, namespace, maxRuns, minNodes, redis, mysql, "
+                        "1: a\\u000ab: unknown key; valid here: node, namespace, maxRuns, minNodes, include, redis, mysql, "
                                 + "lock, triggers, events, history, output, magento, stop, http, door, log, notify, "
                                 + "defaults, indexers"),
                 arguments("node: a\nnode: b", "2: node: is given twice, first on line 1"),

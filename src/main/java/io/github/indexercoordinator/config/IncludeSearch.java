@@ -1,0 +1,116 @@
+package io.github.indexercoordinator.config;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/**
+ * Finds and reads the files that {@code include} names. A file or directory that cannot be read is an error, because
+ * skipping it would remove its jobs.
+ */
+record IncludeSearch(Values values) {
+    private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
+    private static final String KEY = Schema.INCLUDE.path();
+
+    /**
+     * The files of each glob, sorted by name. Each is read once, and the main file is never included.
+     *
+     * @throws ConfigurationException if one cannot be read, or all files together are too large
+     */
+    List<ConfigurationFile> read(ConfigurationFile main) throws ConfigurationException {
+        Set<Path> seen = new HashSet<>(Set.of(identity(main.path())));
+        List<ConfigurationFile> files = new ArrayList<>();
+        long total = main.bytes();
+        for (Path path : find(main.folder())) {
+            if (!seen.add(identity(path))) {
+                continue;
+            }
+            ConfigurationFile file = ConfigurationFile.readIncluded(path);
+            total += file.bytes();
+            if (total > Limits.CONFIGURATION_BYTES) {
+                throw new ConfigurationException(List.of(path + ": makes the configuration larger than 1 MiB, counting "
+                        + main.path() + " and all included files; check what include matches"));
+            }
+            files.add(file);
+        }
+        return files;
+    }
+
+    private Set<Path> find(Path folder) {
+        Set<Path> found = new LinkedHashSet<>();
+        List<Path> otherExtension = new ArrayList<>();
+        for (String glob : values.get(Schema.INCLUDE)) {
+            found.addAll(expand(folder, glob));
+            if (WILDCARD.matcher(glob).find() && glob.matches(".*\\.ya?ml")) {
+                String stem = glob.substring(0, glob.lastIndexOf('.'));
+                otherExtension.addAll(expand(folder, stem + (glob.endsWith(".yml") ? ".yaml" : ".yml")));
+            }
+        }
+        otherExtension.stream()
+                .filter(path -> !found.contains(path))
+                .forEach(path ->
+                        values.warn(KEY, "does not match " + path + ", so its jobs do not run; check its extension"));
+        return found;
+    }
+
+    private List<Path> expand(Path folder, String glob) {
+        List<Path> paths = List.of(glob.startsWith("/") ? Path.of("/") : folder);
+        boolean afterWildcard = false;
+        for (Path part : Path.of(glob)) {
+            List<Path> next = new ArrayList<>();
+            boolean wildcard = WILDCARD.matcher(part.toString()).find();
+            for (Path parent : paths) {
+                if (afterWildcard && Files.isRegularFile(parent)) {
+                    continue;
+                }
+                if (wildcard) {
+                    next.addAll(list(parent, part.toString()));
+                } else if (!afterWildcard || !Files.notExists(parent.resolve(part), LinkOption.NOFOLLOW_LINKS)) {
+                    next.add(parent.resolve(part));
+                }
+            }
+            afterWildcard |= wildcard;
+            paths = next;
+        }
+        return paths;
+    }
+
+    /** As in a shell, a wildcard does not match a leading dot, so editors' temporary files are ignored. */
+    private List<Path> list(Path directory, String glob) {
+        if (Files.notExists(directory)) {
+            values.warn(KEY, "the directory " + directory + " does not exist, so no job is read from it");
+            return List.of();
+        }
+        List<Path> matches = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+            entries.forEach(matches::add);
+        } catch (PatternSyntaxException e) {
+            values.fault(KEY, "has a [ or { that is not closed; write a glob such as jobs.d/*.yaml");
+        } catch (IOException | DirectoryIteratorException e) {
+            values.fault(KEY, directory + " is not a directory that this user can read");
+        }
+        return matches.stream()
+                .filter(path -> glob.startsWith(".")
+                        || !String.valueOf(path.getFileName()).startsWith("."))
+                .sorted()
+                .toList();
+    }
+
+    private static Path identity(Path file) {
+        try {
+            return file.toRealPath();
+        } catch (IOException reportedWhenRead) {
+            return file;
+        }
+    }
+}

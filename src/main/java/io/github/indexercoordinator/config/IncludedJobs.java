@@ -1,0 +1,91 @@
+package io.github.indexercoordinator.config;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Adds the jobs of one included file to the main file's document. The file's {@code defaults} are copied into each of
+ * its jobs, so they override the main file's and affect no other job.
+ */
+final class IncludedJobs {
+    private static final List<Key<?>> EXPECTATIONS = List.of(Schema.EXPECT_EVERY, Schema.EXPECT_SCHEDULE);
+
+    private final Document own;
+    private final Substitution substitution;
+    private final Faults faults;
+
+    private IncludedJobs(Document own, Substitution substitution, Faults faults) {
+        this.own = own;
+        this.substitution = substitution;
+        this.faults = faults;
+    }
+
+    static IncludedJobs read(ConfigurationFile file, Map<String, String> environment, Faults faults, Purpose purpose) {
+        IncludedJobs jobs =
+                new IncludedJobs(Document.empty(Place.file(file.path())), new Substitution(environment), faults);
+        new YamlSource(jobs.own, jobs.substitution, faults, purpose).readIncluded(file.text());
+        Schema.keys().stream()
+                .filter(key -> key.path().startsWith(Schema.DEFAULTS + "."))
+                .forEach(jobs::checkDefault);
+        return jobs;
+    }
+
+    /** An invalid default is reported once and under its own name, not for each job that would inherit it. */
+    private void checkDefault(Key<?> key) {
+        Given given = own.values().get(key.path());
+        if (given == null) {
+            return;
+        }
+        try {
+            var unused = key.type().read(given);
+        } catch (UnfitException e) {
+            faults.add(given.place(), key.path(), e);
+            own.values().remove(key.path());
+        }
+    }
+
+    /** @param references where the variables that the jobs refer to are recorded, so that secrets get masked */
+    void addTo(Document main, Substitution references) {
+        own.indexers().forEach((job, place) -> {
+            Place first = main.indexers().putIfAbsent(job, place);
+            if (first != null) {
+                faults.add(
+                        place,
+                        Schema.INDEXERS + "." + job,
+                        "is also defined at " + first + "; rename or remove one of them");
+                return;
+            }
+            Schema.keys().stream().filter(Key::forIndexers).forEach(key -> addValue(job, key, main, references));
+        });
+    }
+
+    private void addValue(String job, Key<?> key, Document main, Substitution references) {
+        String path = key.of(job);
+        String defaultPath = Schema.DEFAULTS + "." + key.name();
+        Given written = own.values().get(path);
+        Given inherited = own.values().get(defaultPath);
+        references.adopt(substitution.referencesIn(path), path);
+        if (inherited instanceof Given.Entries shared && written instanceof Given.Entries added) {
+            Map<String, String> merged = new LinkedHashMap<>(shared.entries());
+            merged.putAll(added.entries());
+            main.values().put(path, new Given.Entries(added.place(), merged));
+            references.adopt(substitution.referencesIn(defaultPath), path);
+        } else if (written != null) {
+            main.values().put(path, written);
+        } else if (inherited != null && inherits(job, key)) {
+            main.values().put(path, inherited);
+            main.inherited().add(path);
+            references.adopt(substitution.referencesIn(defaultPath), path);
+        }
+    }
+
+    /** The same two exceptions apply to the main file's defaults; see {@link JobPolicyReader}. */
+    private boolean inherits(String job, Key<?> key) {
+        if (key.equals(Schema.AFTER)) {
+            return !new Values(own, faults).get(Schema.DEFAULT_AFTER).contains(job);
+        }
+        return !EXPECTATIONS.contains(key)
+                || EXPECTATIONS.stream().noneMatch(other -> own.values().containsKey(other.of(job)));
+    }
+}
