@@ -4,7 +4,6 @@ import java.util.regex.Pattern;
 
 /** Warns about jobs that are valid but behave differently from the crontab line they were probably copied from. */
 record JobWarnings(Values values, Substitution substitution) {
-    private static final Pattern SHELL_OPERATOR = Pattern.compile("&&?|\\|\\|?|<|[0-9&]?>>?(&[0-9]|\\s*[\\w./-]+)?");
     private static final Pattern SET_AT_RUN_TIME = Pattern.compile(
             "INDEXER_\\w+|BASH\\w*|PWD|OLDPWD|RANDOM|SECONDS|LINENO|PPID|E?UID|REPLY|OPTARG|PIPESTATUS|IFS");
 
@@ -14,7 +13,7 @@ record JobWarnings(Values values, Substitution substitution) {
                         .forEach(difference -> values.warn(
                                 values.origin(job.id(), Schema.SCHEDULE),
                                 '"' + schedule.expression().toString() + "\" " + difference)));
-        if (job.schedule().isEmpty() && !job.policy().catchUp().isZero() && values.has(Schema.CATCH_UP.of(job.id()))) {
+        if (job.schedule().isEmpty() && !job.policy().catchUp().isZero() && values.isOwn(job.id(), Schema.CATCH_UP)) {
             values.warn(Schema.CATCH_UP.of(job.id()), "has no effect without a schedule");
         }
         checkCommand(job, values.origin(job.id(), Schema.COMMAND));
@@ -33,16 +32,7 @@ record JobWarnings(Values values, Substitution substitution) {
                                 + " write $${" + name + "} to leave it to the shell");
             }
         }
-        job.command().stream()
-                .filter(SHELL_OPERATOR.asMatchPredicate())
-                .findFirst()
-                .ifPresent(operator -> values.warn(
-                        path,
-                        Types.quote(operator)
-                                + " is passed as an ordinary argument; shell syntax needs sh -c: [sh, -c, 'LINE']"));
-        if (line.contains("\\%")) {
-            values.warn(path, "\\% is crontab's escape and is not removed here; write % alone");
-        }
+        CommandWarnings.of(job.command(), job.policy().successCodes()).forEach(warning -> values.warn(path, warning));
     }
 
     private static boolean assigns(String line, String name) {

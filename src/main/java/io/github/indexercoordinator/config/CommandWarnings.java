@@ -1,0 +1,112 @@
+package io.github.indexercoordinator.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Recognizes crontab lines that break when they become a job's {@code command}, and says what to do instead. */
+final class CommandWarnings {
+    private static final String GUIDE = " (see docs/migrating-from-cron.md)";
+    private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
+
+    private static final Pattern SCHEDULER = Pattern.compile("cron:run|schedule:(run|work)");
+    private static final Pattern CONSUMER =
+            Pattern.compile("queue:(consumers:start|work|listen)|messenger:consume|rabbitmq:consumer|horizon");
+    private static final Pattern ENDS_BY_ITSELF = Pattern.compile("--(once|stop-when-empty|max-time|time-limit)(=.*)?");
+
+    private static final Pattern OPERATOR = Pattern.compile("&&?|\\|\\|?|<|[0-9&]?>>?(&[0-9]|\\s*[\\w./-]+)?");
+    private static final Pattern LINE_AS_PROGRAM = Pattern.compile("(?s)cd|source|export|\\w+=.*|.*\\s[-&|;<>].*");
+    private static final Pattern EXPANSION =
+            Pattern.compile("(?s)([\\w-]+=)?(~/.*|[\\w./-]*(\\$\\{?[A-Z_]{2,}|\\$\\(|`).*)|~|[\\w./][\\w./-]*;");
+    private static final Pattern GLOB = Pattern.compile("(?!-)(?=.*[/.])[\\w./-]*\\*[\\w./*-]*");
+    /** Options whose value the program itself interprets, as code or as a pattern. */
+    private static final Pattern INTERPRETS_VALUE = Pattern.compile(
+            "-[ceErx]|-i?(name|path|wholename|regex)|--(exclude|include|filter|pattern|match|glob)[\\w-]*");
+    /** These programs pass their arguments to a shell. */
+    private static final Pattern REMOTE_SHELL = Pattern.compile("ssh|scp|su|runuser");
+
+    private CommandWarnings() {}
+
+    static List<String> of(List<String> command, List<Integer> successCodes) {
+        Optional<String> line = ShellLine.in(command);
+        List<List<String>> steps = line.map(ShellLine::commands).orElse(List.of(command));
+        List<String> warnings = new ArrayList<>();
+        for (List<String> step : steps) {
+            scheduler(step).or(() -> consumer(step)).ifPresent(warnings::add);
+        }
+        if (steps.stream().anyMatch(CommandWarnings::usesFlock) || usesFlock(command)) {
+            warnings.add("flock excludes only processes on one server, and the job can run on any; remove it, and give"
+                    + " jobs that shared a lock file the same group" + GUIDE);
+        }
+        if (steps.size() > 1
+                && program(steps.get(steps.size() - 1).get(0)).matches("[ef]?grep")
+                && !successCodes.contains(1)) {
+            warnings.add("the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
+                    + " prints something succeeds; remove grep, or set successCodes: [0, 1]" + GUIDE);
+        }
+        unusedShellSyntax(command, line).ifPresent(warnings::add);
+        if (String.join(" ", command).contains("\\%")) {
+            warnings.add("\\% is crontab's escape and is not removed here; write % alone");
+        }
+        return warnings;
+    }
+
+    private static Optional<String> scheduler(List<String> words) {
+        String text = String.join(" ", words);
+        // In this form, Magento runs only the indexers, and in the foreground.
+        if (text.matches(".* --group[= ]index\\b.*") && text.contains("standaloneProcessStarted=1")) {
+            return Optional.empty();
+        }
+        return first(words, SCHEDULER)
+                .map(name -> name + " is a scheduler: as a job, one long task makes it skip the others, and its"
+                        + " background processes are killed; leave its line in the crontab" + GUIDE);
+    }
+
+    private static Optional<String> consumer(List<String> words) {
+        return first(words, CONSUMER)
+                .filter(name -> first(words, ENDS_BY_ITSELF).isEmpty())
+                .filter(name -> !name.equals("horizon") || words.stream().anyMatch(word -> word.endsWith("artisan")))
+                .map(name -> name + " is a queue consumer that keeps running: as a job, it blocks exec --all and is"
+                        + " killed at its timeout; run it as a systemd service" + GUIDE);
+    }
+
+    private static boolean usesFlock(List<String> words) {
+        return words.stream().map(CommandWarnings::program).anyMatch("flock"::equals);
+    }
+
+    /** The first argument that only a shell would interpret, but that no shell gets to see. */
+    private static Optional<String> unusedShellSyntax(List<String> command, Optional<String> line) {
+        Optional<String> operator = first(command, OPERATOR);
+        if (operator.isPresent()) {
+            return Optional.of(Types.quote(operator.get()) + " is passed as an ordinary argument" + USE_SHELL);
+        }
+        if (LINE_AS_PROGRAM.matcher(command.get(0)).matches()) {
+            return Optional.of(Types.quote(command.get(0)) + " is taken as the name of a program" + USE_SHELL);
+        }
+        if (line.isPresent()
+                || command.stream().map(CommandWarnings::program).anyMatch(REMOTE_SHELL.asMatchPredicate())) {
+            return Optional.empty();
+        }
+        for (int i = 0; i < command.size(); i++) {
+            String word = command.get(i);
+            boolean interpreted =
+                    i > 0 && INTERPRETS_VALUE.matcher(command.get(i - 1)).matches();
+            if (!interpreted
+                    && (EXPANSION.matcher(word).matches() || GLOB.matcher(word).matches())) {
+                // The argument is not quoted, because it could be a password that contains a $.
+                return Optional.of((i == 0 ? "the program's name" : "argument " + i)
+                        + " is passed as written, with its $, ~, *, ` or ;" + USE_SHELL);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> first(List<String> words, Pattern pattern) {
+        return words.stream().filter(pattern.asMatchPredicate()).findFirst();
+    }
+
+    private static String program(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+}

@@ -1,0 +1,90 @@
+package io.github.indexercoordinator.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Crontab lines that break as jobs, and similar commands that do not. */
+final class CommandWarningsTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '§', textBlock = """
+        [php, artisan, "schedule:run"]                                       => leave its line in the crontab
+        [sh, -c, 'cd /srv && php artisan schedule:run >> /dev/null 2>&1']    => leave its line in the crontab
+        [bin/magento, "cron:run"]                                            => leave its line in the crontab
+        [bin/magento, "cron:run", --group=index]                             => leave its line in the crontab
+        [bin/magento, "cron:run", --group=default, --bootstrap=standaloneProcessStarted=1] => leave its line
+        [bin/magento, "queue:consumers:start", export, --max-messages=100]   => systemd service
+        [nice, bash, -lc, 'php artisan queue:work']                          => systemd service
+        [php, artisan, horizon]                                              => systemd service
+        [bin/console, "messenger:consume", async]                            => systemd service
+        [sh, -c, 'job 2>&1 | grep -v "a | b" >> var/log']                    => successCodes: [0, 1]
+        [bash, -o, pipefail, -c, 'job|/bin/egrep x;']                        => successCodes: [0, 1]
+        [/usr/bin/flock, -n, /tmp/a.lock, job]                               => the same group
+        [flock, /tmp/a.lock, sh, -c, job]                                    => the same group
+        [sh, -c, 'nice flock -n /tmp/a.lock job']                            => the same group
+        [job, $HOME/x]                                                       => argument 1 is passed as written
+        [job, "--to=$${TARGET}"]                                             => argument 1 is passed as written
+        [~/bin/job]                                                          => the program's name is passed
+        [rm, -f, /tmp/export/*]                                              => argument 2 is passed as written
+        [gzip, "*.log"]                                                      => argument 1 is passed as written
+        [tar, czf, "backup-$(date +%F).tgz", data]                           => argument 2 is passed as written
+        [job, "`hostname`"]                                                  => argument 1 is passed as written
+        [first;, second]                                                     => needs sh -c
+        [cd, /srv]                                                           => the name of a program
+        [MODE=live, job]                                                     => the name of a program
+        ["job --all > log"]                                                  => the name of a program
+        """)
+    void lineThatBreaksIsAWarningWithARemedy(String command, String warning) {
+        assertThat(warningsOf("command: " + command))
+                .singleElement()
+                .asString()
+                .contains("c.yaml:1: indexers.a.command: ", warning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[bin/magento, 'cron:run', --group=index, --bootstrap=standaloneProcessStarted=1]",
+                "[n98-magerun2, 'sys:cron:run', sitemap_generate]",
+                "[php, artisan, 'queue:work', --stop-when-empty]",
+                "[bin/console, 'messenger:consume', --time-limit=50]",
+                "[sh, -c, 'job | grep -v noise'], successCodes: [0, 1]",
+                "[sh, -c, 'job | grep -v noise || true']",
+                "[sh, -c, 'job | grep x | mail ops # then | grep']",
+                "[sh, -c, 'echo \"a | grep b; flock c\"']",
+                "[sh, -c, 'cd /srv; job $(list | grep x) ~/a $HOME *.log']",
+                "[grep, -q, ok, state]",
+                "[find, /tmp, -name, '*.tmp', -exec, rm, '{}', ';']",
+                "[rsync, -a, --exclude, '*.log', '--exclude=*.tmp', a/, 'host:b/*']",
+                "[php, -r, '$_SERVER[1] = 2;']",
+                "[awk, '{ print $NF }', log]",
+                "[mysql, -e, 'DELETE FROM log;']",
+                "[ssh, host, ls, '$HOME/*.log']",
+                "['/opt/my app/job']",
+                "[sh, -c, '']",
+            })
+    void similarCommandIsNoWarning(String command) {
+        assertThat(warningsOf("command: " + command)).isEmpty();
+    }
+
+    @Test
+    void longShellLineIsParsed() {
+        assertThat(warningsOf("command: [sh, -c, 'echo " + "a\"b\"".repeat(50_000) + " | grep x']"))
+                .hasSize(1);
+    }
+
+    private List<String> warningsOf(String keys) {
+        return new LoadedConfiguration(folder)
+                .of("indexers: { a: { " + keys + " } }")
+                .warnings();
+    }
+}
