@@ -65,6 +65,18 @@ final class ExecIT {
     }
 
     @Test
+    void successCodeCountsAsSuccessButIsStillReturned() throws Exception {
+        Path file = directory.resolve("c.yaml");
+        Files.writeString(file, Files.readString(file).replace("price: {}", "price: { successCodes: [0, 24] }"));
+
+        assertEquals(24, exec("price", "--", "sh", "-c", "exit 24").exitCode());
+        assertEquals("succeeded", probe.ledger("price").getJsonObject("last").getString("outcome"));
+
+        assertEquals(24, exec("price", "stock", "--", "sh", "-c", "exit 24").exitCode());
+        assertEquals("failed", probe.ledger("price").getJsonObject("last").getString("outcome"));
+    }
+
+    @Test
     void nothingIsLeftInRedisButWhatIsRemembered() throws Exception {
         assertEquals(0, exec("price", "--", "true").exitCode());
         assertEquals(Set.of("{" + KEY + "}:ledger", "indexer:history"), Set.copyOf(probe.list("keys", "*")));

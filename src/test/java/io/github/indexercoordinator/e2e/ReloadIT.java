@@ -71,6 +71,42 @@ final class ReloadIT {
     }
 
     @Test
+    void successCodesDecideTheOutcomeAndTheRetry() throws Exception {
+        Node node = start("defaults: { successCodes: [24], retries: [1h] }\nindexers: { a: {}, b: {} }");
+        node.request("a", "1");
+        node.request("b", "1");
+        node.command("a").exit(24);
+        node.command("b").exit(0);
+
+        assertThat(node.events().first("released", "a").getMap())
+                .containsEntry("outcome", "succeeded")
+                .containsEntry("exitCode", 24)
+                .doesNotContainKey("retryInMs");
+        assertThat(node.events().first("released", "b").getMap())
+                .containsEntry("outcome", "failed")
+                .containsEntry("exitCode", 0)
+                .containsKey("retryInMs");
+    }
+
+    @Test
+    void oneInvalidIncludedFileKeepsAllChangesOut() throws Exception {
+        Files.writeString(folder.resolve("a.jobs"), "indexers: { a: {} }");
+        Node node = start("include: '*.jobs'");
+        Files.writeString(folder.resolve("a.jobs"), "indexers: { a: {}, added: {} }");
+        Files.writeString(folder.resolve("b.jobs"), "indexers: { a: {} }");
+
+        reload(node, "include: '*.jobs'");
+        eventually(
+                "the error is reported",
+                () -> node.http("GET", "/api/status").body().contains("b.jobs:1"));
+        assertThat(node.http("GET", "/api/indexers/added").statusCode()).isEqualTo(404);
+
+        Files.delete(folder.resolve("b.jobs"));
+        reload(node, "include: '*.jobs'");
+        assertThat(node.request("added", "1").getString("event")).isEqualTo("lock-won");
+    }
+
+    @Test
     void removedJobFinishesItsRunAndCanReturn() throws Exception {
         Node node = start("indexers: { a: {} }");
         node.request("a", "1");
