@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Tag("quiet") // Its leases last less than a second.
 @Execution(ExecutionMode.CONCURRENT)
 class GuardTimeIT {
     private static final Duration LONG = Duration.ofSeconds(60);
