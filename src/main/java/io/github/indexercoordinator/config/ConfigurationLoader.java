@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the configuration, reads it with the environment laid over it, and checks all of it. Blocks on files. */
 public final class ConfigurationLoader implements ConfigurationSource {
-    private static final Path OF_SYSTEM = Path.of("/etc/indexer-coordinator/coordinator.yaml");
+    /** The file of the Debian package, which is found without {@code -c}. */
+    public static final Path OF_SYSTEM = Path.of("/etc/indexer-coordinator/coordinator.yaml");
 
     private final Map<String, String> environment;
     private final Path workingDirectory;

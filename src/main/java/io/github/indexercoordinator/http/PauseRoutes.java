@@ -9,17 +9,13 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.trigger.KnownIndexers;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
-import io.vertx.ext.web.handler.HttpException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code PUT /api/pauses/{indexer}}: has an indexer start nothing on any node for a while; {@code DELETE}: ends that. Both may be
@@ -38,7 +34,7 @@ public record PauseRoutes(KnownIndexers indexers, LockOperations locks, Supplier
     private void put(RoutingContext request) {
         String indexer = Parameters.known(request.pathParam("indexer"), indexers);
         String by = "http:" + request.request().remoteAddress().hostAddress();
-        answer(request, locks.pause(indexer, order(request.body().buffer(), by)), indexer);
+        answer(request, locks.pause(indexer, order(request, by)), indexer);
     }
 
     private void delete(RoutingContext request) {
@@ -47,18 +43,11 @@ public record PauseRoutes(KnownIndexers indexers, LockOperations locks, Supplier
     }
 
     /** Reads nothing, or {@code {"for": "1h", "forMs": 3600000, "reason": "…"}}, of which each may be missing. */
-    private static Pause.Order order(@Nullable Buffer body, String by) {
-        try {
-            JsonObject order = body == null || body.length() == 0 ? new JsonObject() : new JsonObject(body);
-            return new Pause.Order(length(order), by, order.getString("reason", ""));
-        } catch (UnfitException e) {
-            throw new HttpException(400, "\"for\" " + e.getMessage());
-        } catch (DecodeException | ClassCastException e) {
-            throw new HttpException(
-                    400, "The body must be empty or a JSON object such as {\"for\": \"1h\", \"reason\": \"deploy\"}.");
-        } catch (IllegalArgumentException e) {
-            throw new HttpException(400, e.getMessage());
-        }
+    private static Pause.Order order(RoutingContext request, String by) {
+        return JsonBody.read(
+                request,
+                "The body must be empty or a JSON object such as {\"for\": \"1h\", \"reason\": \"deploy\"}.",
+                body -> new Pause.Order(length(body), by, body.getString("reason", "")));
     }
 
     private static Duration length(JsonObject order) throws UnfitException {

@@ -8,8 +8,6 @@ import io.github.indexercoordinator.fleet.Silences;
 import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.fleet.rules.Subjects;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -17,7 +15,6 @@ import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /** {@code PUT /api/silences/{subject}} mutes a subject's problems for a limited time, and {@code DELETE} ends that. */
 public record SilenceRoutes(Silences silences, FleetMonitor monitor) implements HttpRoutes {
@@ -34,9 +31,8 @@ public record SilenceRoutes(Silences silences, FleetMonitor monitor) implements 
     }
 
     private void put(RoutingContext request) {
-        Silences.Order order = order(
-                request.body().buffer(),
-                "http:" + request.request().remoteAddress().hostAddress());
+        String by = "http:" + request.request().remoteAddress().hostAddress();
+        Silences.Order order = JsonBody.read(request, EXPECTED_BODY, body -> order(body, by));
         change(
                 request,
                 (subject, fleet) ->
@@ -62,22 +58,13 @@ public record SilenceRoutes(Silences silences, FleetMonitor monitor) implements 
                 .onFailure(request::fail);
     }
 
-    private static Silences.Order order(@Nullable Buffer body, String by) {
-        try {
-            JsonObject json = body == null || body.length() == 0 ? new JsonObject() : new JsonObject(body);
-            if (json.getValue("for") == null) {
-                throw new HttpException(400, EXPECTED_BODY);
-            }
-            return new Silences.Order(
-                    Durations.read(json.getString("for")),
-                    by,
-                    Optional.ofNullable(json.getString("reason")).orElse(""));
-        } catch (UnfitException e) {
-            throw new HttpException(400, "\"for\" " + e.getMessage());
-        } catch (DecodeException | ClassCastException e) {
+    private static Silences.Order order(JsonObject body, String by) throws UnfitException {
+        if (body.getValue("for") == null) {
             throw new HttpException(400, EXPECTED_BODY);
-        } catch (IllegalArgumentException e) {
-            throw new HttpException(400, e.getMessage());
         }
+        return new Silences.Order(
+                Durations.read(body.getString("for")),
+                by,
+                Optional.ofNullable(body.getString("reason")).orElse(""));
     }
 }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.notify;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * @param file the node's configuration file
  */
 record NextStep(String user, Path file) {
-    private static final Path PACKAGED_FILE = Path.of("/etc/indexer-coordinator/coordinator.yaml");
+
     private static final Pattern COMMAND =
             Pattern.compile("systemctl [a-z]+ indexer-coordinator|indexer-coordinator(?= [a-z])");
 
@@ -37,7 +38,7 @@ record NextStep(String user, Path file) {
             return "sudo " + command;
         }
         return "sudo " + (user.equals("root") ? "" : "-u " + quoted(user) + " ") + command
-                + (file.equals(PACKAGED_FILE) ? "" : " -c " + quoted(file.toString()));
+                + (file.equals(ConfigurationLoader.OF_SYSTEM) ? "" : " -c " + quoted(file.toString()));
     }
 
     private static String quoted(String word) {

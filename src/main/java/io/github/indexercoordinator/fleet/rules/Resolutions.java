@@ -36,7 +36,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
     private static final Set<String> OTHERS_OF_A_JOB =
             Set.of(HungRule.KIND, "killed-children", "long-pause", PingFailedRule.KIND);
 
-    /** The kinds that are checked anew in each round, but only while their job is configured. */
+    /** The kinds that are checked again in each round, but only while their job is configured. */
     private static final Set<String> OF_A_CONFIGURED_JOB =
             Set.of("no-nodes", "magento-setup", "index-invalid", "view-stuck", "restored-run");
 
