@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.doctor.DoctorReading;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
@@ -96,7 +97,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                     "configure redis or mysql before adding a second node"));
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
-            return session.whatever(servers -> new DoctorReading(configuration, servers).read());
+            return session.whatever(servers -> new DoctorReading(configuration, servers.stores(), servers.shopQueries()).read());
         }
     }
 

@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.monitor.FleetReader;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
-import io.github.indexercoordinator.node.FleetSide;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -32,10 +32,10 @@ final class ForgetCommand extends Subcommand implements Callable<Integer> {
         Configuration configuration = root.configuration();
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             FleetSnapshot fleet = session.ask(servers ->
-                    new FleetReader(configuration, FleetSide.sources(configuration, servers)).read(List.of()));
+                    new FleetReader(configuration, FleetSources.of(servers.stores())).read(List.of()));
             requireGone(fleet.nodes()
                     .orElseThrow(() -> new CommandFailure(ExitCode.UNAVAILABLE, "could not read the list of nodes")));
-            say(session.ask(servers -> new FleetReader(configuration, FleetSide.sources(configuration, servers))
+            say(session.ask(servers -> new FleetReader(configuration, FleetSources.of(servers.stores()))
                     .forget(node)
                     .map("Removed " + node + " from the fleet.")));
         }

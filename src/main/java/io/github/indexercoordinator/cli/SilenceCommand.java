@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
@@ -8,7 +9,6 @@ import io.github.indexercoordinator.fleet.monitor.FleetReader;
 import io.github.indexercoordinator.fleet.rules.HealthRules;
 import io.github.indexercoordinator.fleet.rules.Subjects;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
-import io.github.indexercoordinator.node.FleetSide;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +58,7 @@ final class SilenceCommand extends Subcommand implements Callable<Integer> {
         Optional<Silences.Order> order = Optional.ofNullable(length).map(time -> order(time, configuration));
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             FleetSnapshot fleet =
-                    session.ask(servers -> new FleetReader(configuration, FleetSide.sources(configuration, servers))
+                    session.ask(servers -> new FleetReader(configuration, FleetSources.of(servers.stores()))
                             .read(configuration.indexers().values()));
             List<Problem> problems = HealthRules.evaluate(fleet).problems();
             Optional<String> unknown = Subjects.whyUnknown(subject, fleet, problems);

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.fleet.FleetSources;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
@@ -17,7 +18,6 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;
-import io.github.indexercoordinator.node.FleetSide;
 import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -41,7 +41,7 @@ record StatusReading(Configuration configuration, List<String> indexers) {
 
     /** Never fails: stores that are down appear as problems. */
     Future<FleetStatus> read(Servers servers) {
-        return new FleetReader(configuration, FleetSide.sources(configuration, servers))
+        return new FleetReader(configuration, FleetSources.of(servers.stores()))
                 .read(namedFirst())
                 .compose(fleet -> {
                     List<JobStatus> shown = fleet.jobs().subList(0, named().size());

@@ -1,4 +1,4 @@
-/** What {@code doctor} looks for: facts in, findings out. Nothing here asks a server. */
+/** The checks of {@code doctor}. {@code DoctorReading} queries the servers, and the {@code *Checks} judge the facts. */
 @NullMarked
 package io.github.indexercoordinator.doctor;
 

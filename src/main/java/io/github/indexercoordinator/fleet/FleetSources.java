@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.fleet;
 
+import io.github.indexercoordinator.store.StoreConnections;
+import java.util.LinkedHashMap;
 import io.github.indexercoordinator.event.redis.EventNames;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -25,7 +27,23 @@ public record FleetSources(
         Map<String, RedisLink> redis,
         EventNames names,
         Optional<MysqlLockStore> mysql) {
-    /** A Redis connection that is up. */
+    public static FleetSources of(StoreConnections stores) {
+        // The Redis servers come first among the lock stores, in the same order.
+        Map<String, RedisLink> redis = new LinkedHashMap<>();
+        for (RedisLink link : stores.redis().all()) {
+            redis.put(stores.locks().members().get(redis.size()).name(), link);
+        }
+        return new FleetSources(
+                stores.operations(),
+                stores.ledgers(),
+                stores.health(),
+                stores.records(),
+                redis,
+                stores.redis().eventNames(),
+                stores.mysql());
+}
+
+/** A Redis connection that is up. */
     public Optional<RedisLink> anyRedis() {
         return redis.values().stream().filter(RedisLink::isUp).findFirst();
     }

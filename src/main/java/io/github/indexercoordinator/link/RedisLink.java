@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.link;
 
+import java.time.Instant;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
 import java.util.ArrayList;
@@ -163,4 +165,13 @@ public final class RedisLink {
         return Future.join(link.close(), watch.map(RedisSubscription::close).orElseGet(Future::succeededFuture))
                 .mapEmpty();
     }
+
+/** Reads the server's clock. */
+public Future<Instant> time() {
+        return send(Request.cmd(Command.TIME))
+                .map(time -> time == null
+                        ? Instant.now()
+                        : Instant.ofEpochSecond(
+                                time.get(0).toLong(), time.get(1).toLong() * 1000));
+}
 }

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.node;
 
-import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.HostName;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
@@ -15,7 +14,6 @@ import io.github.indexercoordinator.fleet.monitor.LocalNode;
 import io.github.indexercoordinator.fleet.rules.DatabaseMismatchRule;
 import io.github.indexercoordinator.fleet.rules.SkippedRecordRule;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
-import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.metrics.FleetMetrics;
 import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.store.Addresses;
@@ -24,15 +22,13 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the fleet monitor to the rest of a node. */
-public final class FleetSide {
+final class FleetSide {
     private static final Logger LOG = LoggerFactory.getLogger(FleetSide.class);
 
     private final LocalProblems localProblems;
@@ -48,7 +44,7 @@ public final class FleetSide {
                 localProblems,
                 role -> new Addresses(live.current()).name(role),
                 job -> vertx.executeBlocking(() -> live.redactor().redact(startFault(job)), false));
-        monitor = new FleetMonitor(live, sources(live.current(), servers), node, host.clock());
+        monitor = new FleetMonitor(live, FleetSources.of(servers.stores()), node, host.clock());
         monitor.subscribe(new FleetMetrics(host.metrics(), monitor, metrics.successes())::update);
         monitor.subscribe(report -> logNewWarnings());
         ReloadProblems.register(localProblems, live);
@@ -57,22 +53,7 @@ public final class FleetSide {
                 () -> Optional.of(SkippedRecordRule.problems(servers.records().skipped())));
     }
 
-    /** The connections that the fleet's health is read from, for nodes and commands alike. */
-    public static FleetSources sources(Configuration configuration, Servers servers) {
-        // The Redis servers come first among the lock stores, in the same order.
-        Map<String, RedisLink> redis = new LinkedHashMap<>();
-        for (RedisLink link : servers.everyRedis()) {
-            redis.put(servers.locks().members().get(redis.size()).name(), link);
-        }
-        return new FleetSources(
-                servers.operations(),
-                servers.stores().ledgers(),
-                servers.health(),
-                servers.records(),
-                redis,
-                Servers.eventNames(configuration),
-                servers.mysql());
-    }
+    
 
     /** One thread for the monitor, and one for its file checks. */
     static DeploymentOptions deployment() {

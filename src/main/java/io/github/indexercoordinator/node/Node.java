@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
@@ -138,7 +139,7 @@ final class Node implements StoreHealth.Listener {
                 live.redactor()::redact,
                 stores.sessions(host.clock()),
                 magento.plans(),
-                JobPeers.of(live, new LiveNodeReader(configuration, FleetSide.sources(configuration, servers))::read));
+                JobPeers.of(live, new LiveNodeReader(configuration, FleetSources.of(servers.stores()))::read));
     }
 
     List<Deployable> notifiers() {

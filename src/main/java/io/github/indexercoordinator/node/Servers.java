@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.magento.watch.ShopQueries;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.event.OutputPart;
@@ -21,8 +22,6 @@ import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.redis.client.Command;
-import io.vertx.redis.client.Request;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -62,14 +61,10 @@ public final class Servers {
 
     /** Reads a Redis server's clock. */
     public static Future<Instant> time(RedisLink redis) {
-        return redis.send(Request.cmd(Command.TIME))
-                .map(time -> time == null
-                        ? Instant.now()
-                        : Instant.ofEpochSecond(
-                                time.get(0).toLong(), time.get(1).toLong() * 1000));
+        return redis.time();
     }
 
-    StoreConnections stores() {
+    public StoreConnections stores() {
         return stores;
     }
 
@@ -77,7 +72,11 @@ public final class Servers {
         return history;
     }
 
-    Optional<ShopDatabase> shop() {
+    public ShopQueries shopQueries() {
+return shop;
+}
+
+Optional<ShopDatabase> shop() {
         return shop.database();
     }
 

@@ -13,7 +13,6 @@ import io.github.indexercoordinator.fleet.monitor.FleetReader;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
 import io.github.indexercoordinator.fleet.rules.HealthRules;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
-import io.github.indexercoordinator.node.FleetSide;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -155,7 +154,7 @@ final class UnreadableRecordsIT {
         String yaml = stores.yaml(setup) + JOBS;
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1")
                 .load(Files.writeString(folder.resolve("c.yaml"), yaml));
-        Reader reader = new Reader(configuration, FleetSide.sources(configuration, stores.connect(yaml)));
+        Reader reader = new Reader(configuration, FleetSources.of(stores.connect(yaml).stores()));
         reader.publish("web1");
         reader.publish("web2");
         return reader;

@@ -1,14 +1,12 @@
-package io.github.indexercoordinator.cli;
+package io.github.indexercoordinator.doctor;
 
+import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.doctor.Finding;
-import io.github.indexercoordinator.doctor.StoreChecks;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.link.RedisScript;
 import io.github.indexercoordinator.link.RedisSubscription;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
-import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.store.Addresses;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -32,7 +30,7 @@ final class RedisTrial {
     /** Reports the commands that the server lacks, or else that it rejects writes. Never fails. */
     static Future<Optional<Finding>> commands(RedisLink redis, Configuration configuration) {
         Request request = Request.cmd(Command.EVAL).arg(MISSING.text()).arg(0);
-        RedisRights.commands(configuration, Servers.eventNames(configuration))
+        RedisRights.commands(configuration, RedisConnections.eventNames(configuration))
                 .map(example -> example.split(" ", 2)[0])
                 .distinct()
                 .forEach(request::arg);
@@ -62,7 +60,7 @@ final class RedisTrial {
                 new Addresses(configuration).anyRedis("cli"),
                 new SecureRandom(),
                 List.of(new RedisSubscription.Channel(
-                        Servers.eventNames(configuration).channelPattern(), true, 0, confirmation)));
+                        RedisConnections.eventNames(configuration).channelPattern(), true, 0, confirmation)));
         return Future.fromCompletionStage(confirmation.refusal(), context).eventually(subscription::close);
     }
 

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.cli;
+package io.github.indexercoordinator.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LockKeys;

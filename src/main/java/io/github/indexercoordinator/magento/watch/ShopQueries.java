@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.node;
+package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.link.MysqlReads;
@@ -6,9 +6,6 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
-import io.github.indexercoordinator.magento.watch.Backlogs;
-import io.github.indexercoordinator.magento.watch.ShopFault;
-import io.github.indexercoordinator.magento.watch.ShopHealth;
 import io.github.indexercoordinator.store.Addresses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -21,7 +18,7 @@ import java.util.Optional;
  * Queries Magento's tables over a connection of its own, so that a slow query cannot delay a lock write. Without
  * Magento or without MySQL, it opens no connection. Thread-safe.
  */
-final class ShopQueries {
+public final class ShopQueries {
     /** Long enough for two rounds of Magento's cron on a slow server. */
     private static final Duration RECENT_CRON = Duration.ofMinutes(5);
 
@@ -29,7 +26,7 @@ final class ShopQueries {
     private final Optional<MysqlReads> connection;
     private final Optional<ShopDatabase> database;
 
-    ShopQueries(Vertx vertx, Configuration configuration, LockOperations locks) {
+    public ShopQueries(Vertx vertx, Configuration configuration, LockOperations locks) {
         jobs = new ShopJobs(configuration, locks::status);
         Addresses addresses = new Addresses(configuration);
         connection = configuration
@@ -40,28 +37,28 @@ final class ShopQueries {
                 reads::ask, reads::change, configuration.magento().orElseThrow().tablePrefix()));
     }
 
-    Optional<ShopDatabase> database() {
+    public Optional<ShopDatabase> database() {
         return database;
     }
 
     /** Counts the pending changes of each view. Empty without a database. */
-    Optional<Backlogs> backlogs() {
+    public Optional<Backlogs> backlogs() {
         return database.map(shop -> new Backlogs(jobs, shop));
     }
 
     /** Whether Magento's own cron has recently run its index jobs. False without a database. */
-    Future<Boolean> cronStillIndexes() {
+    public Future<Boolean> cronStillIndexes() {
         Instant since = Instant.now().minus(RECENT_CRON);
         return database.map(shop -> new StatesInDatabase(shop).cronSince(since).map(cron -> cron.begun() > 0))
                 .orElseGet(() -> Future.succeededFuture(false));
     }
 
     /** The shop's current faults. Fails if its database or the lock stores are unreachable. */
-    Future<List<ShopFault>> faults() {
+    public Future<List<ShopFault>> faults() {
         return new ShopHealth(jobs, database, Duration.ZERO).read(Instant.now());
     }
 
-    Future<Void> close() {
+    public Future<Void> close() {
         return connection.map(MysqlReads::close).orElseGet(Future::succeededFuture);
     }
 }

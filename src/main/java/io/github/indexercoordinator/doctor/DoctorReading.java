@@ -1,26 +1,18 @@
-package io.github.indexercoordinator.cli;
+package io.github.indexercoordinator.doctor;
 
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.magento.watch.ShopQueries;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Version;
-import io.github.indexercoordinator.doctor.ClockChecks;
-import io.github.indexercoordinator.doctor.Finding;
-import io.github.indexercoordinator.doctor.MagentoKeys;
-import io.github.indexercoordinator.doctor.MysqlChecks;
-import io.github.indexercoordinator.doctor.MysqlServer;
-import io.github.indexercoordinator.doctor.NodeChecks;
-import io.github.indexercoordinator.doctor.RedisChecks;
-import io.github.indexercoordinator.doctor.RedisFacts;
-import io.github.indexercoordinator.doctor.StoreChecks;
 import io.github.indexercoordinator.fleet.monitor.FleetReader;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
-import io.github.indexercoordinator.node.FleetSide;
-import io.github.indexercoordinator.node.Servers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -38,21 +30,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the stores what {@code doctor} wants to know. For one use, on the command's event loop. */
-final class DoctorReading {
+public final class DoctorReading {
 
     private final Configuration configuration;
-    private final Servers servers;
+    private final StoreConnections stores;
+private final ShopQueries shop;
     private final List<Finding> findings = new ArrayList<>();
     private final Map<String, Duration> clocks = new LinkedHashMap<>();
 
-    DoctorReading(Configuration configuration, Servers servers) {
+    public DoctorReading(Configuration configuration, StoreConnections stores, ShopQueries shop) {
         this.configuration = configuration;
-        this.servers = servers;
+        this.stores = stores;
+this.shop = shop;
     }
 
     /** What was found, the silent stores first. Never fails. */
-    Future<List<Finding>> read() {
-        servers.locks().members().forEach(this::silence);
+    public Future<List<Finding>> read() {
+        stores.locks().members().forEach(this::silence);
         return redis().compose(done -> mysql())
                 .compose(done -> fleet())
                 .compose(done -> magento())
@@ -63,7 +57,7 @@ final class DoctorReading {
     }
 
     private void silence(Member member) {
-        Throwable cause = servers.health().firstOf(member.name()).cause();
+        Throwable cause = stores.health().firstOf(member.name()).cause();
         if (cause != null) {
             String code = cause instanceof LinkFailure failure ? failure.code() : "";
             findings.add(StoreChecks.silence(member.name(), code, String.valueOf(cause.getMessage())));
@@ -71,14 +65,14 @@ final class DoctorReading {
     }
 
     private Future<@Nullable Void> redis() {
-        return servers.redis()
+        return stores.redis().any()
                 .filter(link -> responds(RedisLockStore.NAME))
                 .map(link -> unlessLost(RedisLockStore.NAME, () -> redis(link)))
                 .orElseGet(Future::succeededFuture);
     }
 
     private boolean responds(String store) {
-        return servers.health().silence(store).isEmpty();
+        return stores.health().silence(store).isEmpty();
     }
 
     private Future<@Nullable Void> unlessLost(String store, Supplier<Future<@Nullable Void>> questions) {
@@ -96,7 +90,7 @@ final class DoctorReading {
                 .compose(done -> RedisTrial.subscription(context, configuration))
                 .onSuccess(refusal -> refusal.ifPresent(findings::add))
                 .compose(done -> clock(redis))
-                .compose(done -> servers.sentinelsPatience())
+                .compose(done -> stores.redis().failoverDelay())
                 .onSuccess(patience -> patience.filter(
                                 watched -> configuration.mysql().isEmpty())
                         .flatMap(watched -> StoreChecks.failover(
@@ -108,7 +102,7 @@ final class DoctorReading {
     /** With Redlock each server counts. */
     private Future<?> others(RedisLink first) {
         Future<?> told = Future.succeededFuture();
-        for (RedisLink other : servers.everyRedis()) {
+        for (RedisLink other : stores.redis().all()) {
             if (other != first && other.isUp()) {
                 told = told.compose(before -> inspect(other));
             }
@@ -125,7 +119,7 @@ final class DoctorReading {
 
     private Future<?> clock(RedisLink redis) {
         Instant asked = Instant.now();
-        return Servers.time(redis)
+        return redis.time()
                 .onSuccess(time -> clocks.put("redis", ClockChecks.ahead(asked, time, Instant.now())));
     }
 
@@ -138,7 +132,7 @@ final class DoctorReading {
                 .map(text -> RedisFacts.read(String.valueOf(text)))
                 .otherwise(Map.of());
         Future<Optional<List<String>>> refused = RedisRights.refused(
-                        redis, configuration, Servers.eventNames(configuration))
+                        redis, configuration, stores.redis().eventNames())
                 .otherwise(Optional.empty());
         Future<MagentoKeys> magento = MagentoKeys.in(redis);
         return Future.all(info, refused, magento)
@@ -146,13 +140,13 @@ final class DoctorReading {
     }
 
     private Future<?> fleet() {
-        return new FleetReader(configuration, FleetSide.sources(configuration, servers))
+        return new FleetReader(configuration, FleetSources.of(stores))
                 .read(configuration.indexers().values())
                 .onSuccess(fleet -> findings.addAll(NodeChecks.of(fleet, Version.current())));
     }
 
     private Future<@Nullable Void> magento() {
-        return servers.shopFaults()
+        return shop.faults()
                 .map(faults -> faults.stream()
                         .map(fault -> fault.isError()
                                 ? Finding.problem("magento", fault.summary(), fault.remedy())
@@ -168,7 +162,7 @@ final class DoctorReading {
 
     private Future<@Nullable Void> magentosCron() {
         boolean replaced = configuration.indexers().values().stream().anyMatch(IndexerSettings::updatesViews);
-        return (replaced ? servers.magentosCronIndexes() : Future.succeededFuture(false)).map(indexes -> {
+        return (replaced ? shop.cronStillIndexes() : Future.succeededFuture(false)).map(indexes -> {
             if (indexes) {
                 findings.add(Finding.warning(
                         "magento",
@@ -180,7 +174,7 @@ final class DoctorReading {
     }
 
     private Future<@Nullable Void> mysql() {
-        return servers.mysql()
+        return stores.mysql()
                 .filter(store -> responds(store.name()))
                 .map(store -> unlessLost(store.name(), () -> mysql(store)))
                 .orElseGet(Future::succeededFuture);
@@ -190,7 +184,7 @@ final class DoctorReading {
         Instant asked = Instant.now();
         return MysqlServer.ask(store.link()).map(server -> {
             clocks.put("mysql", ClockChecks.ahead(asked, server.now(), Instant.now()));
-            findings.addAll(MysqlChecks.of(server, servers.sharesUser()));
+            findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento()));
             return null;
         });
     }
