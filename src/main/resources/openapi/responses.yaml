@@ -224,9 +224,16 @@ JobDetails:
 
 Status:
   type: object
-  required: [node, at, configuration, problems, missing, stores, indexers, nodes, gone]
+  required: [node, at, source, partial, configuration, problems, missing, stores, indexers, programs, nodes, gone,
+    nodeNotes]
   properties:
     node: { type: string }
+    source:
+      type: string
+      description: stores, or node if no lock store responds or is configured, so that this is only the node's own view.
+    partial: { type: [string, "null"], description: Why the report is incomplete. }
+    programs: { type: array, items: { $ref: "#/components/schemas/ProgramLock" } }
+    nodeNotes: { type: array, items: { type: string }, description: "What `nodes` leaves out, as text for people." }
     at: { type: string, format: date-time }
     configuration: { type: string, description: The hash of this node's configuration. }
     problems: { type: array, items: { $ref: "#/components/schemas/Problem" } }
@@ -280,12 +287,13 @@ StoreStatus:
 
 NodeStatus:
   type: object
-  required: [node, version, configuration, same, otherShop, seenAt]
+  required: [node, version, configuration, same, differs, otherShop, seenAt]
   properties:
     node: { type: string }
     version: { type: string }
     configuration: { type: string }
     same: { type: boolean, description: Whether its configuration equals that of the responding node. }
+    differs: { type: boolean, description: Whether its configuration is known to be different. }
     otherShop: { type: boolean, description: Whether it uses a different MySQL database. }
     seenAt: { type: string, format: date-time }
 
@@ -294,7 +302,7 @@ JobStatus:
   allOf:
     - $ref: "#/components/schemas/JobInfo"
     - $ref: "#/components/schemas/LockState"
-  required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs, lastRunKind, blockedBy]
+  required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs, lastRunKind, blockedBy, skipped24h]
   properties:
     state: { type: string, description: "running, waiting, paused, failing, idle or unknown." }
     stopping: { type: boolean }
@@ -309,7 +317,10 @@ JobStatus:
       description: >-
         What holds the job's lock or delays its pending run, as text for people. Null during the job's own run, and if
         nothing is known.
-    command: { type: string, description: Requires the token. }
+    skipped24h: { type: [integer, "null"], format: int64, description: Skipped triggers on all nodes. Requires Redis. }
+    backlogCapped: { type: boolean, description: Whether there are more entries than `backlog` counts. }
+    removed: { type: boolean, description: Present and true if the job is running but no longer configured. }
+    command: { type: string, description: Requires the token. Absent for a removed job. }
 
 Locks:
   type: object
@@ -388,6 +399,11 @@ JobOverview:
   properties:
     indexer: { type: string }
     groups: { type: array, items: { type: string } }
+    removed:
+      type: boolean
+      description: >-
+        Present and true if the job is running but no longer configured. Only its groups, ttlMs and heartbeatMs are its
+        own settings then, and they are empty or 0 if unknown.
     whenBusy: { type: string }
     ttlMs: { type: integer, format: int64 }
     heartbeatMs: { type: integer, format: int64 }

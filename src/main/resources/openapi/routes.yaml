@@ -261,7 +261,7 @@ paths:
       summary: Stop a job's run, and drop its queued trigger and retry
       description: >-
         Responds before the run has stopped. The lock becomes free when the run's processes have exited. Later triggers
-        run as usual.
+        run as usual. Also accepts a removed job that is still running.
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
@@ -296,6 +296,7 @@ paths:
     delete:
       operationId: revokeLock
       summary: Revoke a job's lock and stop its run
+      description: Also accepts a removed job that is still running.
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"

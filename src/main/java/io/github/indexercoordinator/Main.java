@@ -3,7 +3,6 @@ package io.github.indexercoordinator;
 import io.github.indexercoordinator.cli.CommandLines;
 import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.cli.ProcessEncoding;
-import io.github.indexercoordinator.cli.StatusText;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.guard.CommandLauncher;
@@ -39,7 +38,11 @@ public final class Main {
     private static ForegroundNode node(BootClock clock, ConfigurationSource source) {
         return new ForegroundNode(
                 () -> new HostResources(
-                        clock, Clock.systemUTC(), launcher(clock), NodeRegistry.ofThisProcess(), StatusText::read),
+                        clock,
+                        Clock.systemUTC(),
+                        launcher(clock),
+                        NodeRegistry.ofThisProcess(),
+                        HostResources.StatusPage.NONE),
                 source);
     }
 

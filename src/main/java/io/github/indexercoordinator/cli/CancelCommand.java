@@ -29,7 +29,7 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Configuration configuration = root.configuration();
-        String name = NamedIndexers.check(List.of(job), configuration).get(0);
+        String name = NamedIndexers.stoppable(job, configuration, root.host().clock());
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             Canceller.Result result = session.ask(servers -> {
                 Revoker revoker = new Revoker(

@@ -5,6 +5,8 @@ import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.log.StandardStream;
+import io.github.indexercoordinator.status.CheckResult;
+import io.github.indexercoordinator.terminal.Terminal;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.util.List;

@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.cli.TextTable.Cell;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.terminal.Terminal;
+import io.github.indexercoordinator.terminal.TextTable;
+import io.github.indexercoordinator.terminal.TextTable.Cell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

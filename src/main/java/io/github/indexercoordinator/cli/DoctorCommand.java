@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.doctor.DoctorReading;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.doctor.CommandChecks;
+import io.github.indexercoordinator.doctor.DoctorReading;
 import io.github.indexercoordinator.doctor.Finding;
 import io.github.indexercoordinator.doctor.Finding.Grade;
 import io.github.indexercoordinator.doctor.PermissionChecks;
@@ -14,6 +14,7 @@ import io.github.indexercoordinator.guard.GuardTools;
 import io.github.indexercoordinator.log.LogSetup;
 import io.github.indexercoordinator.magento.MagentoCrontab;
 import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.terminal.TextTable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -97,7 +98,8 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                     "configure redis or mysql before adding a second node"));
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
-            return session.whatever(servers -> new DoctorReading(configuration, servers.stores(), servers.shopQueries()).read());
+            return session.whatever(
+                    servers -> new DoctorReading(configuration, servers.stores(), servers.shopQueries()).read());
         }
     }
 

@@ -36,18 +36,9 @@ final class EventText {
     /** {@code 2026-11-30T04:10:00.123+01:00}. */
     static final DateTimeFormatter MILLISECOND = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX");
 
-    private static final DateTimeFormatter DAY_AND_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
-
     private static final Pattern TIME = Pattern.compile("\\b\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
 
     private EventText() {}
-
-    /** A moment before now as people say it: {@code 06:24}, with its day if that is not today's. */
-    static String clock(Instant moment, Instant now) {
-        String then = DAY_AND_TIME.format(moment.atZone(ZoneId.systemDefault()));
-        String today = DAY_AND_TIME.format(now.atZone(ZoneId.systemDefault())).substring(0, 11);
-        return then.startsWith(today) ? then.substring(11) : then;
-    }
 
     /** The line for an event. */
     static String line(JsonObject event) {
@@ -179,10 +170,10 @@ final class EventText {
         return TIME.matcher(text).replaceAll(time -> at(new JsonObject().put("at", time.group()), SECOND));
     }
 
-    /** When an event was, as {@link #clock(Instant, Instant)} says it. */
+    /** When an event was, as {@link TimeText#clock} says it. */
     static String clock(JsonObject event, Instant now) {
         try {
-            return clock(Instant.parse(of(event, "at")), now);
+            return TimeText.clock(Instant.parse(of(event, "at")), now);
         } catch (DateTimeException strange) { // anybody may publish events
             return of(event, "at");
         }

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.monitor.FleetReader;
@@ -31,8 +31,8 @@ final class ForgetCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Configuration configuration = root.configuration();
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
-            FleetSnapshot fleet = session.ask(servers ->
-                    new FleetReader(configuration, FleetSources.of(servers.stores())).read(List.of()));
+            FleetSnapshot fleet = session.ask(
+                    servers -> new FleetReader(configuration, FleetSources.of(servers.stores())).read(List.of()));
             requireGone(fleet.nodes()
                     .orElseThrow(() -> new CommandFailure(ExitCode.UNAVAILABLE, "could not read the list of nodes")));
             say(session.ask(servers -> new FleetReader(configuration, FleetSources.of(servers.stores()))

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.event.RunHistory.RecordedRun;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.terminal.Terminal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.terminal.Terminal;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;

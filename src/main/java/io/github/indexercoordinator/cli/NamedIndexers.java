@@ -1,6 +1,9 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.fleet.RemovedJob;
+import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.KnownIndexers;
 import java.util.List;
 import java.util.Set;
@@ -73,6 +76,18 @@ final class NamedIndexers {
             }
         }
         return named.stream().distinct().toList();
+    }
+
+    /** Throws as {@link #check} does, unless the name is that of a removed job whose run is still in progress. */
+    static String stoppable(String name, Configuration configuration, BootClock clock) throws Exception {
+        if (!configuration.indexers().containsKey(name) && Servers.shared(configuration)) {
+            try (StoreSession session = StoreSession.open(configuration, clock)) {
+                if (session.whatever(servers -> RemovedJob.isRunning(name, servers.operations()))) {
+                    return name;
+                }
+            }
+        }
+        return check(List.of(name), configuration).get(0);
     }
 
     /** Throws a {@link CommandFailure} that lists the configured groups if one of these has no job. */

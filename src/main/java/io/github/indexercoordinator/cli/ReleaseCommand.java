@@ -71,12 +71,12 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
         return ExitCode.DONE.value();
     }
 
-    private String name(Configuration configuration) throws CommandFailure {
+    private String name(Configuration configuration) throws Exception {
         if (LockKeys.isChosen(indexer)) {
             return indexer;
         }
         if (group.isEmpty()) {
-            return NamedIndexers.check(List.of(indexer), configuration).get(0);
+            return NamedIndexers.stoppable(indexer, configuration, root.host().clock());
         }
         NamedIndexers.checkGroups(List.of(group), configuration);
         return IndexerSettings.lockName(group);

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Changed;
@@ -56,7 +57,7 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
         return job
                 + (change.status().pausedFor().isPresent() ? ": resumed" : ": was not paused")
                 + DroppedTrigger.outstanding(change.ledger())
-                        .map(at -> "; it missed a trigger at " + EventText.clock(at, now)
+                        .map(at -> "; it missed a trigger at " + TimeText.clock(at, now)
                                 + ". To run it now: indexer-coordinator trigger " + job)
                         .orElse("");
     }

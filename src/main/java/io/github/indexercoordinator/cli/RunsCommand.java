@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.cli.RunRecords.State;
-import io.github.indexercoordinator.cli.TextTable.Cell;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LockKeys;
@@ -11,6 +10,8 @@ import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.RunHistory.RecordedRun;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.terminal.TextTable;
+import io.github.indexercoordinator.terminal.TextTable.Cell;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.Silences;
 import io.github.indexercoordinator.fleet.monitor.FleetReader;

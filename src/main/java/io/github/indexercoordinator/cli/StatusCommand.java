@@ -2,17 +2,26 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
-import io.github.indexercoordinator.fleet.snapshot.StoreStatus;
+import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.node.ServerDetails;
 import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.status.CheckResult;
+import io.github.indexercoordinator.status.JobOutputs;
+import io.github.indexercoordinator.status.RemoteStatus;
+import io.github.indexercoordinator.status.StatusReport;
+import io.github.indexercoordinator.status.StatusText;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,82 +104,104 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
+    /** The report on the jobs that were asked for, and their output. */
+    private record Shown(StatusReport report, Map<String, OutputPart> outputs) {}
+
     private int run() throws Exception {
         Configuration configuration = root.configuration();
-        StatusReading reading = new StatusReading(configuration, NamedIndexers.orEvery(indexers, configuration));
         NodeTarget target = target(node, configuration);
         if (!Servers.shared(configuration)) {
-            return watch(() -> askNode(target, reading, List.of(), "the locks are in the node's own memory"));
+            return watch(() -> askNode(target, configuration, Optional.empty()), configuration);
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
-            return watch(() -> read(session, target, reading));
+            return watch(() -> read(session, target, configuration), configuration);
         }
     }
 
-    private FleetStatus read(StoreSession session, NodeTarget target, StatusReading reading) throws Exception {
-        FleetStatus fleet = session.whatever(reading::read);
-        if (!fleet.snapshot().isUnreadable()) {
-            return fleet;
+    private Shown read(StoreSession session, NodeTarget target, Configuration configuration) throws Exception {
+        Shown shown = session.whatever(servers -> {
+            ServerDetails details = new ServerDetails(configuration, servers);
+            return details.report(indexers).compose(report -> select(report, details));
+        });
+        if (shown.report().isUnreadable()) {
+            return askNode(target, configuration, Optional.of(shown.report()));
         }
-        List<StoreStatus> stores = fleet.snapshot().stores();
-        String why = "no lock store responds: "
-                + stores.stream().flatMap(store -> store.error().stream()).collect(Collectors.joining("; "));
-        try {
-            return askNode(target, reading, stores, why);
-        } catch (CommandFailure noNode) {
-            if (check) {
-                return fleet;
-            }
-            if (json) {
-                show(fleet);
-            }
-            throw noNode;
-        }
+        checkNames(shown.report().jobNames(), configuration);
+        return shown;
     }
 
-    private static FleetStatus askNode(NodeTarget target, StatusReading reading, List<StoreStatus> stores, String why)
-            throws Exception {
+    /** @param own the report for which no store responded; empty if none is configured */
+    private Shown askNode(NodeTarget target, Configuration configuration, Optional<StatusReport> own) throws Exception {
         try (CommandLoop loop = new CommandLoop()) {
-            return loop.await(() -> SeenByNode.read(
-                            new NodeClient(
-                                    loop.vertx(),
-                                    target,
-                                    reading.configuration().fleet()),
-                            reading,
-                            stores,
-                            why + "; showing only what the node at " + target.url() + " knows")
-                    .recover(failure -> Future.failedFuture(CommandFailure.after(why, failure))));
+            RemoteStatus remote = loop.await(() -> Future.succeededFuture(
+                    new RemoteStatus(new NodeClient(loop.vertx(), target, configuration.fleet())::get)));
+            String why = own.flatMap(StatusReport::partial).orElse(RemoteStatus.NO_STORES);
+            StatusReport report;
+            try {
+                report = loop.await(() ->
+                        remote.report(own).recover(cause -> Future.failedFuture(CommandFailure.after(why, cause))));
+            } catch (CommandFailure noNode) {
+                checkNames(List.copyOf(configuration.indexers().keySet()), configuration);
+                Shown unread = new Shown(own.orElseThrow(() -> noNode), Map.of());
+                if (check) {
+                    return unread;
+                }
+                if (json) {
+                    show(unread, configuration);
+                }
+                throw noNode;
+            }
+            checkNames(report.jobNames(), configuration);
+            return loop.await(() -> select(report, remote));
         }
+    }
+
+    /** A report also has the removed jobs that are still running, and a node's report lacks those added since its last reload. */
+    private void checkNames(List<String> reported, Configuration configuration) throws CommandFailure {
+        List<String> absent = new ArrayList<>(indexers);
+        absent.removeAll(Set.copyOf(reported));
+        List<String> notLoaded = NamedIndexers.check(absent, configuration);
+        if (!notLoaded.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE,
+                    "the node does not have " + String.join(", ", notLoaded) + " yet; reload its configuration");
+        }
+    }
+
+    private Future<Shown> select(StatusReport report, JobOutputs outputs) {
+        Future<Map<String, OutputPart>> read =
+                json || check ? Future.succeededFuture(Map.of()) : outputs.of(report, indexers);
+        return read.map(found -> new Shown(report.only(indexers), found));
     }
 
     /** With {@code --follow}, only the first read may end the command. */
-    private int watch(Callable<FleetStatus> source) throws Exception {
-        FleetStatus first = source.call();
-        show(first);
+    private int watch(Callable<Shown> source, Configuration configuration) throws Exception {
+        Shown first = source.call();
+        show(first, configuration);
         while (follow) {
             Thread.sleep(FOLLOW_INTERVAL.toMillis());
             try {
-                show(source.call());
+                show(source.call(), configuration);
             } catch (CommandFailure outage) {
                 note(outage.getMessage());
             }
         }
         if (check) {
-            return CheckResult.of(first).state().exitCode;
+            return CheckResult.of(first.report(), configuration).state().exitCode;
         }
-        return (first.readFailure().isPresent() ? ExitCode.UNAVAILABLE : ExitCode.DONE).value();
+        return (first.report().readFailure().isPresent() ? ExitCode.UNAVAILABLE : ExitCode.DONE).value();
     }
 
-    private void show(FleetStatus fleet) {
+    private void show(Shown shown, Configuration configuration) {
         if (json) {
-            print(List.of(fleet.toJson().encode()));
+            print(List.of(shown.report().toJson().encode()));
         } else if (check) {
-            print(CheckResult.of(fleet).lines());
+            print(CheckResult.of(shown.report(), configuration).lines());
         } else {
             if (follow) {
                 commandLine().getOut().print(coloured() ? CLEAR_SCREEN : System.lineSeparator());
             }
-            print(new StatusText(fleet.snapshot().configuration(), coloured()).lines(fleet));
+            print(new StatusText(shown.report(), shown.outputs(), coloured()).lines());
         }
     }
 }

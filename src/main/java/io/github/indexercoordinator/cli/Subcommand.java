@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.terminal.Terminal;
 import java.util.Collection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -30,4 +30,9 @@ public record LockKeys(String namespace, String prefix) {
     public String of(String lock) {
         return namespace + (isChosen(lock) ? "" : prefix) + lock;
     }
+
+    /** Whether a job could have this name. */
+    public static boolean isJobName(String name) {
+        return name.matches(Schema.INDEXER_ID);
+    }
 }

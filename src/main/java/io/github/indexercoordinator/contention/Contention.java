@@ -47,6 +47,10 @@ public record Contention(Instant since, Instant until, List<String> partial, Map
         return new StoryJson(story(indexer)).past();
     }
 
+    public boolean covers(String indexer) {
+        return stories.containsKey(indexer);
+    }
+
     private Story story(String indexer) {
         return Objects.requireNonNull(stories.get(indexer), indexer);
     }

@@ -1,18 +1,18 @@
 package io.github.indexercoordinator.doctor;
 
-import io.github.indexercoordinator.fleet.FleetSources;
-import io.github.indexercoordinator.magento.watch.ShopQueries;
-import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.monitor.FleetReader;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
+import io.github.indexercoordinator.magento.watch.ShopQueries;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -34,14 +34,14 @@ public final class DoctorReading {
 
     private final Configuration configuration;
     private final StoreConnections stores;
-private final ShopQueries shop;
+    private final ShopQueries shop;
     private final List<Finding> findings = new ArrayList<>();
     private final Map<String, Duration> clocks = new LinkedHashMap<>();
 
     public DoctorReading(Configuration configuration, StoreConnections stores, ShopQueries shop) {
         this.configuration = configuration;
         this.stores = stores;
-this.shop = shop;
+        this.shop = shop;
     }
 
     /** What was found, the silent stores first. Never fails. */
@@ -65,7 +65,8 @@ this.shop = shop;
     }
 
     private Future<@Nullable Void> redis() {
-        return stores.redis().any()
+        return stores.redis()
+                .any()
                 .filter(link -> responds(RedisLockStore.NAME))
                 .map(link -> unlessLost(RedisLockStore.NAME, () -> redis(link)))
                 .orElseGet(Future::succeededFuture);
@@ -119,8 +120,7 @@ this.shop = shop;
 
     private Future<?> clock(RedisLink redis) {
         Instant asked = Instant.now();
-        return redis.time()
-                .onSuccess(time -> clocks.put("redis", ClockChecks.ahead(asked, time, Instant.now())));
+        return redis.time().onSuccess(time -> clocks.put("redis", ClockChecks.ahead(asked, time, Instant.now())));
     }
 
     private void tell(RedisFacts facts) {

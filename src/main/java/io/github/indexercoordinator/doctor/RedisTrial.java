@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.doctor;
 
-import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisLink;
@@ -8,6 +7,7 @@ import io.github.indexercoordinator.link.RedisScript;
 import io.github.indexercoordinator.link.RedisSubscription;
 import io.github.indexercoordinator.lock.redis.RedisLockStore;
 import io.github.indexercoordinator.store.Addresses;
+import io.github.indexercoordinator.store.RedisConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,10 +1,22 @@
 package io.github.indexercoordinator.event;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 
 /** Lengths of time as people say them, in at most two units. */
 public final class TimeText {
+    private static final DateTimeFormatter DAY_AND_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
+
     private TimeText() {}
+
+    /** A time in this host's zone, such as {@code 06:24}, with its date unless that is today. */
+    public static String clock(Instant moment, Instant now) {
+        String then = DAY_AND_TIME.format(moment.atZone(ZoneId.systemDefault()));
+        String today = DAY_AND_TIME.format(now.atZone(ZoneId.systemDefault())).substring(0, 11);
+        return then.startsWith(today) ? then.substring(11) : then;
+    }
 
     /** What is to come, or a bound: as {@link #of}, but a part of a second counts as one, so that nothing to come is "0 s". */
     public static String atMost(Duration time) {

@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.fleet;
 
-import io.github.indexercoordinator.store.StoreConnections;
-import java.util.LinkedHashMap;
 import io.github.indexercoordinator.event.redis.EventNames;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -9,7 +7,9 @@ import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Future;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -41,9 +41,9 @@ public record FleetSources(
                 redis,
                 stores.redis().eventNames(),
                 stores.mysql());
-}
+    }
 
-/** A Redis connection that is up. */
+    /** A Redis connection that is up. */
     public Optional<RedisLink> anyRedis() {
         return redis.values().stream().filter(RedisLink::isUp).findFirst();
     }

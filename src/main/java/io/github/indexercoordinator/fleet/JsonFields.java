@@ -2,6 +2,7 @@ package io.github.indexercoordinator.fleet;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -16,8 +17,24 @@ public record JsonFields(JsonObject json) {
         return json.getValue(name) instanceof String text ? text : "";
     }
 
-    long number(String name) {
+    public long number(String name) {
         return json.getValue(name) instanceof Number number ? number.longValue() : 0;
+    }
+
+    public Optional<Duration> millis(String name) {
+        return json.getValue(name) instanceof Number number
+                ? Optional.of(Duration.ofMillis(Math.max(0, number.longValue())))
+                : Optional.empty();
+    }
+
+    public Optional<JsonFields> object(String name) {
+        return json.getValue(name) instanceof JsonObject object
+                ? Optional.of(new JsonFields(object))
+                : Optional.empty();
+    }
+
+    public List<JsonFields> objects(String name) {
+        return list(name, JsonObject.class).stream().map(JsonFields::new).toList();
     }
 
     public boolean flag(String name) {

@@ -19,7 +19,12 @@ public record CancelRoutes(KnownIndexers jobs, Canceller canceller, EventPublish
     }
 
     private void post(RoutingContext request) {
-        String job = Parameters.known(request.pathParam("indexer"), jobs);
+        Parameters.stoppable(request.pathParam("indexer"), jobs, canceller.locks())
+                .onSuccess(job -> cancel(request, job))
+                .onFailure(request::fail);
+    }
+
+    private void cancel(RoutingContext request, String job) {
         canceller
                 .cancel(job, "http@" + request.request().remoteAddress().hostAddress())
                 .onSuccess(result -> {

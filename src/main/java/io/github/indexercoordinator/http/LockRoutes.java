@@ -29,7 +29,12 @@ public record LockRoutes(KnownIndexers indexers, LockOperations locks, Revoker r
     }
 
     private void delete(RoutingContext request) {
-        String indexer = Parameters.known(request.pathParam("indexer"), indexers);
+        Parameters.stoppable(request.pathParam("indexer"), indexers, locks)
+                .onSuccess(job -> delete(request, job))
+                .onFailure(request::fail);
+    }
+
+    private void delete(RoutingContext request, String indexer) {
         boolean now = Parameters.flag(request, "now");
         String by = "http@" + request.request().remoteAddress().hostAddress();
         locks.status(indexer)

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.LedgerCache.Entry;
+import io.github.indexercoordinator.trigger.KnownIndexers;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -42,6 +43,7 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private final String node;
     private final Supplier<Map<String, IndexerSettings>> jobs;
+    private final KnownIndexers configured;
     private final Function<Instant, Future<Contention>> past;
     private final SharedAnswers<Contention> pasts;
     private final LedgerCache ledgers;
@@ -60,6 +62,7 @@ public final class OverviewRoutes implements HttpRoutes {
             Vertx vertx,
             String node,
             Supplier<Map<String, IndexerSettings>> jobs,
+            KnownIndexers configured,
             Function<Instant, Future<Contention>> past,
             LockStores stores,
             LedgerCache ledgers,
@@ -68,6 +71,7 @@ public final class OverviewRoutes implements HttpRoutes {
             InstantSource clock) {
         this.node = node;
         this.jobs = jobs;
+        this.configured = configured;
         this.past = past;
         pasts = new SharedAnswers<>(vertx);
         this.stores = stores;
@@ -96,7 +100,7 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private JsonObject overview(Contention known, RoutingContext request) {
         JsonArray all = new JsonArray();
-        jobs.get().values().forEach(indexer -> {
+        jobs.get().values().stream().filter(job -> known.covers(job.id())).forEach(indexer -> {
             JsonObject past = known.past(indexer.id());
             List<JsonObject> events = past.getJsonArray("events").stream()
                     .map(JsonObject.class::cast)
@@ -121,8 +125,8 @@ public final class OverviewRoutes implements HttpRoutes {
         return new JsonObject().put("node", node).put("at", now.toString());
     }
 
-    private static JsonObject settings(IndexerSettings indexer) {
-        return new JsonObject()
+    private JsonObject settings(IndexerSettings indexer) {
+        return (configured.contains(indexer.id()) ? new JsonObject() : JsonObject.of("removed", true))
                 .put("indexer", indexer.id())
                 .put("groups", new JsonArray(indexer.groups()))
                 .put("whenBusy", indexer.whenBusy().name().toLowerCase(Locale.ROOT))

@@ -3,7 +3,10 @@ package io.github.indexercoordinator.http;
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.UnfitException;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.fleet.RemovedJob;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.trigger.KnownIndexers;
+import io.vertx.core.Future;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.time.Instant;
@@ -33,6 +36,13 @@ final class Parameters {
             throw new HttpException(404, indexers.unknown(indexer));
         }
         return indexer;
+    }
+
+    /** As {@link #known}, but also accepts a removed job whose run is still in progress. */
+    static Future<String> stoppable(String job, KnownIndexers jobs, LockOperations locks) {
+        return jobs.contains(job)
+                ? Future.succeededFuture(job)
+                : RemovedJob.isRunning(job, locks).map(running -> running ? job : known(job, jobs));
     }
 
     /** Since when: a duration before now, or a time. */

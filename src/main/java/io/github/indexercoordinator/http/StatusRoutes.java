@@ -1,9 +1,8 @@
 package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.config.Redactor;
-import io.github.indexercoordinator.fleet.Problem;
-import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
-import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.fleet.JsonFields;
+import io.github.indexercoordinator.status.NodeStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -12,26 +11,21 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
 
-/** {@code GET /api/status}: the fleet's problems, jobs, nodes and stores. Output and commands require the token. */
+/** {@code GET /api/status}: the node's {@link StatusReport}. Output and commands require the token. */
 public final class StatusRoutes implements HttpRoutes {
-    private final FleetMonitor monitor;
-    private final Function<String, JsonObject> extras;
+    private final NodeStatus status;
     private final Redactor redactor;
+    /** The encoded forms of the newest report, by whether they include job output. */
+    private final Map<Boolean, Future<Buffer>> bodies = new HashMap<>();
 
-    /** The encoded answers to the newest evaluation, by whether they include job output. */
-    private final Map<Boolean, Future<Buffer>> answers = new HashMap<>();
+    private Instant encodedFor = Instant.EPOCH;
 
-    private Instant answeredFor = Instant.EPOCH;
-
-    /** @param extras further fields for a job; called on a worker thread */
-    public StatusRoutes(FleetMonitor monitor, Function<String, JsonObject> extras, Redactor redactor) {
+    public StatusRoutes(NodeStatus status, Redactor redactor) {
+        this.status = status;
         this.redactor = redactor;
-        this.monitor = monitor;
-        this.extras = extras;
     }
 
     @Override
@@ -40,8 +34,8 @@ public final class StatusRoutes implements HttpRoutes {
     }
 
     private void status(RoutingContext request) {
-        monitor.refresh(request.vertx().getOrCreateContext())
-                .compose(evaluation -> answer(request, evaluation))
+        status.current(request.vertx().getOrCreateContext())
+                .compose(answer -> body(request, answer))
                 .onSuccess(body -> {
                     request.response().putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
                     request.end(body);
@@ -49,34 +43,27 @@ public final class StatusRoutes implements HttpRoutes {
                 .onFailure(request::fail);
     }
 
-    private Future<Buffer> answer(RoutingContext request, FleetMonitor.Evaluation evaluation) {
-        if (!answeredFor.equals(evaluation.report().at())) {
-            answeredFor = evaluation.report().at();
-            answers.clear();
+    private Future<Buffer> body(RoutingContext request, NodeStatus.Answer answer) {
+        if (!encodedFor.equals(answer.report().at())) {
+            encodedFor = answer.report().at();
+            bodies.clear();
         }
-        return answers.computeIfAbsent(
+        return bodies.computeIfAbsent(
                 TokenRule.known(request),
-                withOutput -> request.vertx().executeBlocking(() -> encode(evaluation, withOutput)));
+                trusted -> request.vertx()
+                        .executeBlocking(() -> (trusted
+                                        ? withCommands(answer)
+                                        : answer.report().mapOutput(line -> "").toJson())
+                                .toBuffer()));
     }
 
-    private Buffer encode(FleetMonitor.Evaluation evaluation, boolean withOutput) {
-        FleetSnapshot fleet = evaluation.snapshot();
-        List<Problem> problems = evaluation.report().problems().stream()
-                .map(problem -> withOutput ? problem : problem.withOutput(""))
-                .toList();
-        JsonObject json = new StatusJson(fleet).write(fleet.jobs(), problems, extras);
-        for (int i = 0; i < fleet.jobs().size(); i++) {
-            JsonObject job = json.getJsonArray("indexers").getJsonObject(i);
-            if (withOutput) {
-                job.put(
-                        "command",
-                        String.join(
-                                " ",
-                                redactor.command(fleet.jobs().get(i).settings().command())));
-            } else if (job.getValue("lastRun") instanceof JsonObject run) {
-                run.putNull("error");
-            }
+    private JsonObject withCommands(NodeStatus.Answer answer) {
+        JsonObject json = answer.report().toJson();
+        for (JsonFields job : new JsonFields(json).objects("indexers")) {
+            Optional.ofNullable(answer.configuration().indexers().get(job.text("indexer")))
+                    .ifPresent(settings ->
+                            job.json().put("command", String.join(" ", redactor.command(settings.command()))));
         }
-        return json.put("node", fleet.configuration().node()).toBuffer();
+        return json;
     }
 }

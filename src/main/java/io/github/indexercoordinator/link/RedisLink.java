@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.link;
 
-import java.time.Instant;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -166,12 +166,12 @@ public final class RedisLink {
                 .mapEmpty();
     }
 
-/** Reads the server's clock. */
-public Future<Instant> time() {
+    /** Reads the server's clock. */
+    public Future<Instant> time() {
         return send(Request.cmd(Command.TIME))
                 .map(time -> time == null
                         ? Instant.now()
                         : Instant.ofEpochSecond(
                                 time.get(0).toLong(), time.get(1).toLong() * 1000));
-}
+    }
 }

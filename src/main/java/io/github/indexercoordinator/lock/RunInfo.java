@@ -140,6 +140,10 @@ public record RunInfo(
 
     /** Whether this is a grant that was retracted before its command started. */
     public boolean neverStarted() {
+        return neverStarted(outcome, detail);
+    }
+
+    public static boolean neverStarted(String outcome, String detail) {
         return outcome.equals(LastRun.INTERRUPTED) && detail.equals(NEVER_STARTED);
     }
 

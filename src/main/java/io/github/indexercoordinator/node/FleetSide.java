@@ -9,6 +9,7 @@ import io.github.indexercoordinator.doctor.Finding;
 import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.LocalProblems;
 import io.github.indexercoordinator.fleet.ReloadProblems;
+import io.github.indexercoordinator.fleet.RemovedJob;
 import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.fleet.monitor.LocalNode;
 import io.github.indexercoordinator.fleet.rules.DatabaseMismatchRule;
@@ -22,8 +23,12 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,11 +36,21 @@ import org.slf4j.LoggerFactory;
 final class FleetSide {
     private static final Logger LOG = LoggerFactory.getLogger(FleetSide.class);
 
+    private final LiveConfiguration live;
+    private final Supplier<List<RemovedJob>> retiring;
     private final LocalProblems localProblems;
     private final FleetMonitor monitor;
     private List<String> loggedWarnings = List.of();
 
-    FleetSide(Vertx vertx, LiveConfiguration live, Servers servers, HostResources host, NodeMetrics metrics) {
+    FleetSide(
+            Vertx vertx,
+            LiveConfiguration live,
+            Servers servers,
+            HostResources host,
+            NodeMetrics metrics,
+            Supplier<List<RemovedJob>> retiring) {
+        this.live = live;
+        this.retiring = retiring;
 
         localProblems = new LocalProblems(live.redactor());
         LocalNode node = new LocalNode(
@@ -43,7 +58,8 @@ final class FleetSide {
                 HostName.current(),
                 localProblems,
                 role -> new Addresses(live.current()).name(role),
-                job -> vertx.executeBlocking(() -> live.redactor().redact(startFault(job)), false));
+                job -> vertx.executeBlocking(() -> live.redactor().redact(startFault(job)), false),
+                retiring);
         monitor = new FleetMonitor(live, FleetSources.of(servers.stores()), node, host.clock());
         monitor.subscribe(new FleetMetrics(host.metrics(), monitor, metrics.successes())::update);
         monitor.subscribe(report -> logNewWarnings());
@@ -52,8 +68,6 @@ final class FleetSide {
                 SkippedRecordRule.KIND,
                 () -> Optional.of(SkippedRecordRule.problems(servers.records().skipped())));
     }
-
-    
 
     /** One thread for the monitor, and one for its file checks. */
     static DeploymentOptions deployment() {
@@ -69,6 +83,20 @@ final class FleetSide {
 
     LocalProblems localProblems() {
         return localProblems;
+    }
+
+    /** The configured jobs, followed by the removed ones that are still running. */
+    Map<String, IndexerSettings> visibleJobs() {
+        Map<String, IndexerSettings> jobs = new LinkedHashMap<>(live.jobs());
+        retiring.get().forEach(job -> jobs.putIfAbsent(job.name(), job.settings()));
+        monitor.snapshot()
+                .ifPresent(fleet -> Stream.concat(
+                                // Until the monitor's next round, a job that was just removed is among its configured
+                                // ones.
+                                fleet.jobs().stream().filter(job -> RemovedJob.isRunning(job.lock())),
+                                fleet.removed().stream())
+                        .forEach(job -> jobs.putIfAbsent(job.name(), job.settings())));
+        return jobs;
     }
 
     private static String startFault(IndexerSettings job) {

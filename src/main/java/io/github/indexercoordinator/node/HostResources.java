@@ -16,7 +16,7 @@ import java.util.List;
  * @param wallClock stands in events
  * @param launcher starts commands under the guard
  * @param metrics what {@code /metrics} shows; the node adds its own
- * @param statusPage answers programs that ask how the fleet is
+ * @param statusPage replaces the socket's status page, unless it is {@link StatusPage#NONE}
  */
 public record HostResources(
         BootClock clock,
@@ -34,7 +34,7 @@ public record HostResources(
          */
         Future<List<String>> read(Configuration configuration, Servers servers, List<String> named, boolean coloured);
 
-        /** Leaves it to the command. */
+        /** No replacement: the node answers with the text of {@code status}. */
         StatusPage NONE = (configuration, servers, named, coloured) ->
                 Future.failedFuture("this node has no status page; run the status command");
     }

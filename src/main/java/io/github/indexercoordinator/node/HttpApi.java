@@ -25,6 +25,7 @@ import io.github.indexercoordinator.http.SettingsJson;
 import io.github.indexercoordinator.http.SilenceRoutes;
 import io.github.indexercoordinator.http.StatusRoutes;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.github.indexercoordinator.metrics.NodeRegistry;
 import io.github.indexercoordinator.run.Canceller;
 import io.github.indexercoordinator.run.Revoker;
@@ -47,8 +48,8 @@ final class HttpApi {
         LockOperations locks = node.stores.operations();
         NodeHistory history = node.history;
         Revoker revoker = new Revoker(live, locks, node.json, wallClock);
-        Function<String, JsonObject> jobSettings = job ->
-                SettingsJson.write(live.current(), job, wallClock.instant()).mergeIn(node.magento.backlog(job));
+        Function<String, JsonObject> jobSettings = job -> SettingsJson.write(live.current(), job, wallClock.instant())
+                .mergeIn(node.magento.backlog(job).map(ViewBacklog::json).orElseGet(JsonObject::new));
         return new HttpVerticle(
                 configuration.http(),
                 token,
@@ -60,21 +61,27 @@ final class HttpApi {
                         new OverviewRoutes(
                                 vertx,
                                 configuration.node(),
-                                live::jobs,
-                                history::contention,
+                                node.fleet::visibleJobs,
+                                jobs,
+                                since -> history.contention(
+                                        node.fleet.visibleJobs().keySet(), since),
                                 node.stores.locks(),
                                 node.stores.ledgers(),
                                 node.stores.health(),
                                 node.fleet::nodesJson,
                                 wallClock),
                         new IndexerRoutes(configuration.node(), jobs, locks, vertx.eventBus(), jobSettings),
-                        new StatusRoutes(node.fleet.monitor(), node.magento::backlog, live.redactor()),
+                        new StatusRoutes(node.status, live.redactor()),
                         new PauseRoutes(jobs, locks, node.stores.redis()::askNodesToReread),
                         new SilenceRoutes(new Silences(node.stores.records()), node.fleet.monitor()),
                         new LockRoutes(jobs, locks, revoker, node.events),
                         new CancelRoutes(jobs, new Canceller(locks, revoker), node.events),
                         new HistoryRoutes(history.events(), wallClock),
-                        new ContentionRoutes(vertx, jobs, history::contention, wallClock),
+                        new ContentionRoutes(
+                                vertx,
+                                jobs,
+                                since -> history.contention(live.jobs().keySet(), since),
+                                wallClock),
                         new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),
                         new EventRoutes(vertx, configuration.node(), history.recent(), history.journal()),
                         new RunRoutes(history::output),

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.fleet.RemovedJob;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.run.IndexerVerticle;
 import io.github.indexercoordinator.run.RunResources;
 import io.vertx.core.Context;
@@ -10,11 +12,13 @@ import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +42,7 @@ final class JobRegistry {
     private Future<?> lastChange = Future.succeededFuture();
     private volatile boolean stopped;
 
-    private record DeployedJob(IndexerVerticle verticle, String deployment) {}
+    private record DeployedJob(IndexerVerticle verticle, String deployment, IndexerSettings settings) {}
 
     JobRegistry(
             Vertx vertx,
@@ -96,6 +100,22 @@ final class JobRegistry {
                 .toList()));
     }
 
+    /** The removed jobs that still run, or have triggers to decide. */
+    List<RemovedJob> retiring() {
+        return retirements.keySet().stream()
+                .flatMap(id -> Stream.ofNullable(jobs.get(id)))
+                .map(job -> RemovedJob.of(job.settings()))
+                .toList();
+    }
+
+    /** What this node remembers of a job's lock. Fails if the job has no worker here. */
+    Future<LockStatus> lastKnownLock(String id) {
+        DeployedJob job = jobs.get(id);
+        return job == null
+                ? Future.failedFuture(id + " has no worker")
+                : job.verticle().lastKnownLock();
+    }
+
     private Future<?> prepareAll(Configuration next) {
         return Future.join(next.indexers().values().stream().map(this::prepare).toList());
     }
@@ -107,11 +127,12 @@ final class JobRegistry {
             IndexerVerticle verticle = new IndexerVerticle(
                     settings, resources, () -> live.current().stop().waitFor());
             return deployer.apply(verticle).map(deployment -> {
-                jobs.put(id, new DeployedJob(verticle, deployment));
+                jobs.put(id, new DeployedJob(verticle, deployment, settings));
                 return deployment;
             });
         }
         retirements.remove(id);
+        jobs.put(id, new DeployedJob(job.verticle(), job.deployment(), settings));
         return settings.equals(live.jobs().get(id))
                 ? Future.succeededFuture()
                 : job.verticle().reconfigure(settings);

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.door.DoorVerticle;
+import io.github.indexercoordinator.status.NodeStatus;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -34,7 +35,10 @@ final class LocalSocket {
     }
 
     /** @param nodeContext on which triggers are passed to the node */
-    Future<?> listen(TriggerSources triggers, Context nodeContext) {
+    Future<?> listen(TriggerSources triggers, NodeStatus status, Context nodeContext) {
+        HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
+                ? new SocketPage(status, live.redactor(), vertx)
+                : host.statusPage();
         return vertx.deployVerticle(new DoorVerticle(
                 live,
                 settings,
@@ -44,7 +48,7 @@ final class LocalSocket {
                 triggers.parser(),
                 triggers.newIntake(),
                 nodeContext,
-                (jobs, colored) -> host.statusPage().read(live.current(), servers, jobs, colored)));
+                (jobs, colored) -> page.read(live.current(), servers, jobs, colored)));
     }
 
     /** Disconnects the clients, which keep their locks until the leases expire, and closes the connections. */

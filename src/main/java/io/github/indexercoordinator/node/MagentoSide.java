@@ -82,9 +82,9 @@ final class MagentoSide {
         });
     }
 
-    /** The {@code backlog} fields of a job, if its backlog is known. */
-    JsonObject backlog(String job) {
-        return backlogs.flatMap(watch -> watch.of(job)).map(ViewBacklog::json).orElseGet(JsonObject::new);
+    /** A job's backlog, if it is known. */
+    Optional<ViewBacklog> backlog(String job) {
+        return backlogs.flatMap(watch -> watch.of(job));
     }
 
     RunPlans plans() {

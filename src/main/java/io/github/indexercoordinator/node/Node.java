@@ -1,12 +1,12 @@
 package io.github.indexercoordinator.node;
 
-import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.monitor.LiveNodeReader;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.lock.LockStores;
@@ -19,6 +19,7 @@ import io.github.indexercoordinator.notify.NotifyVerticle;
 import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.JobPeers;
 import io.github.indexercoordinator.run.RunResources;
+import io.github.indexercoordinator.status.NodeStatus;
 import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.trigger.TriggerRouter;
@@ -48,6 +49,7 @@ final class Node implements StoreHealth.Listener {
     final NodeHistory history;
     final MagentoSide magento;
     final FleetSide fleet;
+    final NodeStatus status;
     final FollowUpVerticle followUps;
     final EventRouter events;
     final TriggerSources triggers;
@@ -61,7 +63,8 @@ final class Node implements StoreHealth.Listener {
     /** The stores connect on their own threads, and may report a change before the constructor has finished. */
     private final Promise<Void> constructed = Promise.promise();
 
-    Node(Vertx vertx, LiveConfiguration live, HostResources host) {
+    /** @param jobs available once the node starts */
+    Node(Vertx vertx, LiveConfiguration live, HostResources host, Supplier<JobRegistry> jobs) {
         this.live = live;
         this.host = host;
         Configuration configuration = live.current();
@@ -75,7 +78,15 @@ final class Node implements StoreHealth.Listener {
         metrics = new NodeMetrics(host.metrics(), heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
         magento = new MagentoSide(vertx, live, servers, host.wallClock());
-        fleet = new FleetSide(vertx, live, servers, host, metrics);
+        fleet = new FleetSide(
+                vertx, live, servers, host, metrics, () -> jobs.get().retiring());
+        status = new NodeStatus(
+                fleet.monitor(),
+                new ServerDetails(configuration, servers),
+                job -> jobs.get().lastKnownLock(job),
+                magento::backlog,
+                run -> history.output(Optional.empty(), run, 0),
+                live.redactor());
         for (LockStores.Member store : stores.locks().members()) {
             metrics.showStore(store.name(), () -> !stores.health().silent(store.name()));
         }

@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Answers a node's queries about past events and job output. It reads events from Redis, and falls back to the node's
@@ -66,14 +67,15 @@ final class NodeHistory {
     }
 
     /** Analyzes which jobs have waited for each other. */
-    Future<Contention> contention(Instant since) {
-        return stored.contention(live.jobs().keySet())
+    Future<Contention> contention(Set<String> jobs, Instant since) {
+        return stored.contention(jobs)
                 .map(reading -> reading.read(since)
-                        .recover(cause -> contentionInMemory(since, "Redis is unreachable: " + cause.getMessage())))
-                .orElseGet(() -> contentionInMemory(since, "this node has no Redis"));
+                        .recover(cause ->
+                                contentionInMemory(jobs, since, "Redis is unreachable: " + cause.getMessage())))
+                .orElseGet(() -> contentionInMemory(jobs, since, "this node has no Redis"));
     }
 
-    private Future<Contention> contentionInMemory(Instant since, String reason) {
-        return ContentionReading.remembered(live.jobs().keySet(), recent, since, wallClock.instant(), reason);
+    private Future<Contention> contentionInMemory(Set<String> jobs, Instant since, String reason) {
+        return ContentionReading.remembered(jobs, recent, since, wallClock.instant(), reason);
     }
 }

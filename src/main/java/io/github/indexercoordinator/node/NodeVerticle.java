@@ -119,7 +119,7 @@ public final class NodeVerticle extends VerticleBase {
      */
     @Override
     public Future<?> start() {
-        Node node = new Node(vertx, configuration, host);
+        Node node = new Node(vertx, configuration, host, () -> Objects.requireNonNull(registry));
         parts = node;
         stopping = null;
         warnAboutMissingStores();
@@ -135,7 +135,7 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> deployAll(rediscovery(), new DeploymentOptions(), sources))
                 .compose(deployed -> deployAll(node.triggerSources(), new DeploymentOptions(), sources))
                 .compose(deployed -> deploy(http, new DeploymentOptions(), reporters))
-                .compose(deployed -> withSocket(node, socket -> socket.listen(node.triggers, context)))
+                .compose(deployed -> withSocket(node, socket -> socket.listen(node.triggers, node.status, context)))
                 .compose(listening -> node.stores.redis().checkSetup())
                 // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
                 .compose(checked -> deploy(node.fleet.monitor(), FleetSide.deployment(), reporters))

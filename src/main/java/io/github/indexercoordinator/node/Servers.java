@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.node;
 
-import io.github.indexercoordinator.magento.watch.ShopQueries;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.event.OutputPart;
@@ -16,6 +15,7 @@ import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.watch.Backlogs;
 import io.github.indexercoordinator.magento.watch.ShopFault;
+import io.github.indexercoordinator.magento.watch.ShopQueries;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.store.StoreConnections;
@@ -73,10 +73,10 @@ public final class Servers {
     }
 
     public ShopQueries shopQueries() {
-return shop;
-}
+        return shop;
+    }
 
-Optional<ShopDatabase> shop() {
+    Optional<ShopDatabase> shop() {
         return shop.database();
     }
 

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerRouter;
@@ -107,6 +108,14 @@ public final class IndexerVerticle extends VerticleBase {
         context.runOnContext(
                 hop -> withinStopWait(Objects.requireNonNull(worker).drain()).onComplete(done));
         return done.future();
+    }
+
+    /** See {@link JobWorker#lastKnownLock}. May be called from any thread once the verticle is deployed. */
+    public Future<LockStatus> lastKnownLock() {
+        Promise<LockStatus> known = Promise.promise();
+        context.runOnContext(
+                hop -> known.complete(Objects.requireNonNull(worker).lastKnownLock()));
+        return known.future();
     }
 
     private static void triggered(JobWorker worker, Message<JsonObject> message) {

@@ -20,6 +20,7 @@ import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.Race;
@@ -35,6 +36,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -485,6 +487,14 @@ public final class JobWorker {
                 .put("waiting", triggers.size())
                 .put("draining", draining());
         return run == null ? status : status.mergeIn(run.status());
+    }
+
+    /** The job's lock as this node last saw it, for when no store responds. Only its own run is known to hold it. */
+    public LockStatus lastKnownLock() {
+        Map<String, Optional<Holder>> holders =
+                run == null ? Map.of() : Map.of(resources.node(), Optional.of(run.holder()));
+        return new LockStatus(
+                id, memory.ledger(), memory.storeClock(resources.clock().now()), holders, Map.of(), Map.of());
     }
 
     private String stateLabel() {

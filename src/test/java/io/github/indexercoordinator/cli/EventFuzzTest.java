@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.github.indexercoordinator.terminal.Terminal;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.node.ServerDetails;
+import io.github.indexercoordinator.status.StatusReport;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.MariadbProcess;
@@ -30,7 +31,7 @@ final class MysqlCommandsIT {
     void queuedReadsSurviveABusyCommand(@TempDir Path folder) throws Exception {
         Configuration configuration = configure(folder, "busy_command", 5);
         try (StoreSession session = open(configuration)) {
-            FleetStatus fleet = session.ask(servers -> {
+            StatusReport report = session.ask(servers -> {
                 // The first response is processed for longer than the timeout, as when classes load slowly.
                 Future<?> slow = servers.records()
                         .list("node")
@@ -41,9 +42,10 @@ final class MysqlCommandsIT {
                         .map(servers.operations()::status)
                         .toList());
                 return Future.all(slow, queued)
-                        .compose(read -> reading(configuration).read(servers));
+                        .compose(read -> new ServerDetails(configuration, servers).report(List.of()));
             });
-            assertThat(fleet.jobs()).hasSize(5).allMatch(JobStatus::isCurrent);
+            assertThat(report.jobNames()).hasSize(5);
+            assertThat(report.toJson().getJsonArray("missing")).doesNotContain("jobs");
         }
     }
 
@@ -72,11 +74,6 @@ final class MysqlCommandsIT {
 
     private static StoreSession open(Configuration configuration) throws Exception {
         return StoreSession.open(configuration, () -> Duration.ofNanos(System.nanoTime()));
-    }
-
-    private static StatusReading reading(Configuration configuration) {
-        return new StatusReading(
-                configuration, List.copyOf(configuration.indexers().keySet()));
     }
 
     private static String run(Path folder, int exitCode, String... arguments) throws Exception {

@@ -127,6 +127,8 @@ final class OperateFallbackIT extends TwoStores {
         assertThat(done("status customer")).endsWith("""
                 INDEXER   STATE  HOLDER  LEFT  LAST RUN
                 customer  idle   -       -     none known
+
+                No running node was found. This status was read directly from the lock stores.
                 """);
     }
 

@@ -14,6 +14,7 @@ import io.github.indexercoordinator.testing.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,8 @@ final class StatusIT extends OneRedis {
                 INDEXER  STATE  HOLDER  LEFT  LAST RUN
                 price    idle   -       -     none known
                 stock    idle   -       -     none known
+
+                No running node was found. This status was read directly from the lock stores.
                 """, done("status"));
     }
 
@@ -357,7 +360,11 @@ final class StatusIT extends OneRedis {
         assertEquals("[\"price\"]", status("price").getJsonArray("reindexes").encode());
         assertNull(status("stock").getValue("nextScheduledAt"));
         String text = done("status");
-        assertTrue(text.matches("(?s).*\n\nprice: scheduled for \\d\\d:\\d\\d, in [0-9]+ s\n"), text);
+        assertThat(text)
+                .contains("  NEXT (" + ZoneId.systemDefault().getId() + ")  LAST RUN\n")
+                .containsPattern(
+                        "\nprice +idle +- +- +[-\\d ]*\\d\\d:\\d\\d +none known\nstock +idle +- +- +- +none known\n")
+                .doesNotContain("price:");
     }
 
     @Test

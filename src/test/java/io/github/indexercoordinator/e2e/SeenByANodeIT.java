@@ -54,7 +54,7 @@ final class SeenByANodeIT {
         assertThat(text)
                 .startsWith("no lock store responds: ")
                 .contains(
-                        "only what the node at " + node.url() + " knows",
+                        "only what node web1 knows",
                         "[store-down",
                         "price failed 2 times in a row, all on web1: SQLSTATE[HY000] *** gone away");
         assertTrue(text.matches("(?s).*\nprice +unknown +- +- +failed on web1 .*"), text);

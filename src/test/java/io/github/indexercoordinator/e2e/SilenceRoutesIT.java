@@ -57,12 +57,12 @@ final class SilenceRoutesIT {
                 .containsEntry("silencedBy", "http:127.0.0.1")
                 .containsEntry("silenceReason", "ERP is down");
         // A busy node answers /api/status from its previous evaluation, so wait for the next one first.
-awaitFailingMetric("0.0");
-assertThat(problem().getMap()).containsEntry("kind", "failing").containsAllEntriesOf(silence.getMap());
+        awaitFailingMetric("0.0");
+        assertThat(problem().getMap()).containsEntry("kind", "failing").containsAllEntriesOf(silence.getMap());
 
         assertThat(send("DELETE", PRICE, "", TOKEN).statusCode()).isEqualTo(200);
         awaitFailingMetric("1.0");
-assertThat(problem().getMap()).containsEntry("silencedUntil", null);
+        assertThat(problem().getMap()).containsEntry("silencedUntil", null);
     }
 
     @Test

@@ -154,7 +154,8 @@ final class UnreadableRecordsIT {
         String yaml = stores.yaml(setup) + JOBS;
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1")
                 .load(Files.writeString(folder.resolve("c.yaml"), yaml));
-        Reader reader = new Reader(configuration, FleetSources.of(stores.connect(yaml).stores()));
+        Reader reader =
+                new Reader(configuration, FleetSources.of(stores.connect(yaml).stores()));
         reader.publish("web1");
         reader.publish("web2");
         return reader;

@@ -134,6 +134,7 @@ final class TestNode implements Readiness {
                 vertx,
                 "web1",
                 TestNode::jobs,
+                new KnownIndexers(jobs().keySet()),
                 this::remembered,
                 stores,
                 ledgers,

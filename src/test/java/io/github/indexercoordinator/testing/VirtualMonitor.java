@@ -15,6 +15,7 @@ import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.RedisConnections;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,7 +47,12 @@ public final class VirtualMonitor {
                 RedisConnections.eventNames(live.current()),
                 Optional.empty());
         LocalNode node = new LocalNode(
-                "test", name, new LocalProblems(live.redactor()), role -> role, job -> Future.succeededFuture(""));
+                "test",
+                name,
+                new LocalProblems(live.redactor()),
+                role -> role,
+                job -> Future.succeededFuture(""),
+                List::of);
         monitor = new PollerBridge(live, sources, node, fleet.time());
         notifier = new RecordingNotifier(
                 records,

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.fleet.members;
 
 import io.github.indexercoordinator.fleet.JsonFields;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.RemovedJob;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param unknownKinds those that it cannot evaluate now, or that did not fit into the heartbeat
  * @param missed by job, when it last dropped a trigger during a store outage
  * @param startFaults by job, why its command cannot start here; an empty text means that the fault was repaired
+ * @param removedJobs the jobs that a reload has removed here, and that may still be running on any node
  */
 public record NodeReport(
         String instance,
@@ -33,7 +35,8 @@ public record NodeReport(
         Set<String> kinds,
         Set<String> unknownKinds,
         Map<String, Instant> missed,
-        Map<String, String> startFaults) {
+        Map<String, String> startFaults,
+        List<RemovedJob> removedJobs) {
     // Together these keep a heartbeat within the size limit of a record.
     private static final int MAX_PROBLEM_BYTES = 7_000;
     private static final int MAX_LIST_BYTES = 2_000;
@@ -51,7 +54,8 @@ public record NodeReport(
                 .put("kinds", new JsonArray(List.copyOf(kinds)))
                 .put("unknownKinds", new JsonArray(List.copyOf(unknown)))
                 .put("missed", byJob(missed, "at"))
-                .put("startFaults", byJob(startFaults, "fault"));
+                .put("startFaults", byJob(startFaults, "fault"))
+                .put("removedJobs", fitting(removedJobs.stream().map(RemovedJob::toJson), MAX_LIST_BYTES));
     }
 
     private static JsonArray byJob(Map<String, ?> values, String field) {
@@ -107,6 +111,7 @@ public record NodeReport(
                 Set.copyOf(fields.list("kinds", String.class)),
                 Set.copyOf(fields.list("unknownKinds", String.class)),
                 missed,
-                startFaults);
+                startFaults,
+                fields.objects("removedJobs").stream().map(RemovedJob::fromJson).toList());
     }
 }

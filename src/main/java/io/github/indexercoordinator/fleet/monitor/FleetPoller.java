@@ -51,6 +51,7 @@ final class FleetPoller {
     private final Expectations expectations;
     private final JobReader jobs;
     private final SharedLockReader sharedLocks;
+    private final RemovedJobReader removed;
     private final SelfReport self;
     private final String initialHash;
     private final AtomicBoolean storesChanged = new AtomicBoolean(true);
@@ -75,7 +76,8 @@ final class FleetPoller {
         expectations = new Expectations(sources.records());
         jobs = new JobReader(sources.ledgers(), expectations, this::heartbeatIfDue);
         sharedLocks = new SharedLockReader(sources);
-        self = new SelfReport(live.current().node(), node, stores);
+        removed = new RemovedJobReader(sources.ledgers(), live.current());
+        self = new SelfReport(live.current().node(), node, stores, removed);
         initialHash = live.current().hash();
         heartbeatAt = clock.now();
     }
@@ -92,6 +94,8 @@ final class FleetPoller {
     /** Publishes the heartbeat and reads the membership, if either is due. Never fails. */
     Future<?> heartbeat(Duration maxAge) {
         Configuration configuration = live.current();
+        removed.use(configuration);
+        removed.watch(node.retiring().get());
         Duration age = clock.now().minus(heartbeatAt);
         if (storesChanged.getAndSet(false)) {
             // A restarted store may be empty.
@@ -191,7 +195,10 @@ final class FleetPoller {
                             ? Future.succeededFuture(SharedLocks.UNKNOWN)
                             : sharedLocks.read(statuses, maxAge);
                     return shared.map(locks -> snapshot(configuration, statuses, locks));
-                });
+                })
+                .compose(snapshot -> allStoresDown()
+                        ? Future.succeededFuture(snapshot.withRemoved(removed.unread()))
+                        : removed.read(nodes, maxAge).map(snapshot::withRemoved));
     }
 
     private Future<List<JobStatus>> readJobs(Configuration configuration, Duration maxAge) {
@@ -241,7 +248,8 @@ final class FleetPoller {
                 nodes,
                 own,
                 sources.records().skipped(),
-                silences);
+                silences,
+                List.of());
     }
 
     /** Removes this node from the membership. */

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.fleet.monitor;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.RemovedJob;
 import io.github.indexercoordinator.fleet.Silence;
 import io.github.indexercoordinator.fleet.Silences;
 import io.github.indexercoordinator.fleet.members.MemberRegistry;
@@ -56,8 +57,26 @@ public final class FleetReader {
                             nodes.result(),
                             Optional.empty(),
                             sources.records().skipped(),
-                            silences.result()));
+                            silences.result(),
+                            List.of()));
         });
+    }
+
+    /**
+     * Adds the running jobs that are no longer configured. Never fails.
+     *
+     * @param named further names to try, in case that no node lists them
+     */
+    public Future<FleetSnapshot> addRemovedJobs(FleetSnapshot fleet, List<String> named) {
+        if (fleet.isUnreadable()) {
+            return Future.succeededFuture(fleet);
+        }
+        RemovedJobReader reader = new RemovedJobReader(sources.ledgers(), configuration);
+        reader.watch(named.stream().map(RemovedJob::named).toList());
+        return reader.read(fleet.nodes(), Duration.ZERO)
+                // A name that could not be read may be a typo.
+                .map(found -> fleet.withRemoved(
+                        found.stream().filter(JobStatus::isCurrent).toList()));
     }
 
     /** Removes a node from the membership. A node that is still running registers again with its next heartbeat. */

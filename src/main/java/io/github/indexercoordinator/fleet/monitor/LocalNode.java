@@ -2,8 +2,11 @@ package io.github.indexercoordinator.fleet.monitor;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.fleet.LocalProblems;
+import io.github.indexercoordinator.fleet.RemovedJob;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -11,10 +14,12 @@ import java.util.function.UnaryOperator;
  *
  * @param connectionName gives the Redis client name for a role, under the current configuration
  * @param startFault checks why a job's command cannot start on this host; yields an empty text if it can
+ * @param retiring the removed jobs whose workers still run, or have triggers to decide
  */
 public record LocalNode(
         String version,
         String host,
         LocalProblems problems,
         UnaryOperator<String> connectionName,
-        Function<IndexerSettings, Future<String>> startFault) {}
+        Function<IndexerSettings, Future<String>> startFault,
+        Supplier<List<RemovedJob>> retiring) {}

@@ -30,6 +30,7 @@ final class SelfReport {
     private final String name;
     private final LocalNode node;
     private final StoreProbe stores;
+    private final RemovedJobReader removed;
     private final String instance = UUID.randomUUID().toString();
     private final Map<String, Instant> missed = new TreeMap<>();
     private final Map<String, String> startFaults = new TreeMap<>();
@@ -39,10 +40,11 @@ final class SelfReport {
     private Optional<Instant> recoveredAt = Optional.empty();
     private boolean inOutage;
 
-    SelfReport(String name, LocalNode node, StoreProbe stores) {
+    SelfReport(String name, LocalNode node, StoreProbe stores, RemovedJobReader removed) {
         this.name = name;
         this.node = node;
         this.stores = stores;
+        this.removed = removed;
     }
 
     void triggerDropped(String job) {
@@ -140,7 +142,8 @@ final class SelfReport {
                 local.keySet(),
                 unknown,
                 new TreeMap<>(missed),
-                new TreeMap<>(startFaults));
+                new TreeMap<>(startFaults),
+                removed.watched());
         return new Member(name, node.version(), node.host(), configuration.hash(), database, now, Optional.of(report));
     }
 }

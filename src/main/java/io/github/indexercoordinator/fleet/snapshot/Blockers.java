@@ -10,6 +10,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Names what keeps a job from starting. */
 public record Blockers(FleetSnapshot fleet) {
@@ -46,7 +47,7 @@ public record Blockers(FleetSnapshot fleet) {
 
     private Optional<String> maxRuns(JobStatus job) {
         int limit = fleet.configuration().maxRuns();
-        List<String> running = fleet.jobs().stream()
+        List<String> running = fleet.allJobs()
                 .flatMap(other -> other
                         .lock()
                         .currentRun()
@@ -73,7 +74,7 @@ public record Blockers(FleetSnapshot fleet) {
             return "an external program ('" + holder.owner() + "')";
         }
         String node = holder.node().orElseThrow();
-        return fleet.locks()
+        return Stream.concat(fleet.locks(), fleet.removed().stream().map(JobStatus::lock))
                 .filter(lock -> lock.ledger().last().token().equals(holder.owner()))
                 .findFirst()
                 .map(lock -> describe(lock.name(), lock.ledger().last().info()) + " on " + node)

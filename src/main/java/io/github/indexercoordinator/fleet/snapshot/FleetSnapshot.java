@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param observer the reading node's own report, which is available without a store; empty for a command
  * @param skipped the shared records that the reader could not read
  * @param silences by subject; some may have ended since they were read
+ * @param removed jobs that are running but no longer configured; they are displayed, but no health rule judges them
  */
 public record FleetSnapshot(
         Instant at,
@@ -38,7 +39,32 @@ public record FleetSnapshot(
         Optional<Membership> nodes,
         Optional<NodeReport> observer,
         List<SkippedRecord> skipped,
-        Map<String, Silence> silences) {
+        Map<String, Silence> silences,
+        List<JobStatus> removed) {
+
+    public FleetSnapshot withRemoved(List<JobStatus> running) {
+        // A reload during the read may have removed a job that this snapshot still has.
+        List<JobStatus> unconfigured = running.stream()
+                .filter(job -> !configuration.indexers().containsKey(job.name()))
+                .toList();
+        return new FleetSnapshot(
+                at,
+                configuration,
+                database,
+                stores,
+                jobs,
+                sharedLocks,
+                nodes,
+                observer,
+                skipped,
+                silences,
+                unconfigured);
+    }
+
+    /** The configured jobs, followed by the removed ones. */
+    public Stream<JobStatus> allJobs() {
+        return Stream.concat(jobs.stream(), removed.stream());
+    }
 
     /** Whether a copy of this node's heartbeat was unreadable. */
     public boolean hasSkippedHeartbeat(String node) {

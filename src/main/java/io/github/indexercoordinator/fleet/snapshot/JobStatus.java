@@ -59,9 +59,11 @@ public record JobStatus(
         return lock.ledger().last().info();
     }
 
-    /** When the holder last renewed its lease; empty if no node or {@code exec} holds the lock. */
+    /** When the holder last renewed its lease; empty if no node or {@code exec} holds the lock, or the TTL is unknown. */
     public Optional<SignOfLife> signOfLife() {
-        return lock.holder().flatMap(holder -> SignOfLife.of(holder, settings));
+        return lock.holder()
+                .filter(holder -> !settings.ttl().isZero())
+                .flatMap(holder -> SignOfLife.of(holder, settings));
     }
 
     /** The usual duration of a run, and the limit after which it counts as hung. */

@@ -64,7 +64,8 @@ final class JobPolicyRulesTest {
                         fleet.nodes().map(change),
                         fleet.observer(),
                         fleet.skipped(),
-                        fleet.silences()))
+                        fleet.silences(),
+                        List.of()))
                 .problems();
     }
 }

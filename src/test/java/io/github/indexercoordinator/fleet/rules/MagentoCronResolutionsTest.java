@@ -70,7 +70,8 @@ final class MagentoCronResolutionsTest {
                 base.nodes(),
                 base.observer(),
                 base.skipped(),
-                base.silences());
+                base.silences(),
+                List.of());
         List<Problem> current =
                 Stream.ofNullable(open).map(other -> problem(other, 9)).toList();
 

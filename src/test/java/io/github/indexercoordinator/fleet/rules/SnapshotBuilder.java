@@ -143,7 +143,8 @@ final class SnapshotBuilder {
                 Optional.of(members).filter(known -> storeError.isEmpty()),
                 Optional.empty(),
                 List.of(),
-                silences);
+                silences,
+                List.of());
     }
 
     HealthReport report() {

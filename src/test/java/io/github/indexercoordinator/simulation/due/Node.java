@@ -126,7 +126,8 @@ final class Node {
                 host.name,
                 new LocalProblems(live.redactor()),
                 role -> role,
-                job -> Future.succeededFuture(""));
+                job -> Future.succeededFuture(""),
+                List::of);
         return new PollerBridge(live, sources, local, host.clock());
     }
 

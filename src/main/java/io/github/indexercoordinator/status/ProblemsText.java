@@ -1,31 +1,32 @@
-package io.github.indexercoordinator.cli;
+package io.github.indexercoordinator.status;
 
 import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
-import io.github.indexercoordinator.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.terminal.Terminal;
+import io.github.indexercoordinator.terminal.TextTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /** Formats the problems that {@code status} starts with, and the output of the jobs that were asked for. */
-record ProblemsText(FleetStatus fleet, boolean coloured) {
+record ProblemsText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured) {
     private static final int LAST_LINES = 10;
 
     /** Ends with an empty line, unless there is nothing to print. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        for (Problem problem : fleet.problems()) {
+        for (Problem problem : report.problems()) {
             Style style = problem.severity() == Problem.Severity.CRITICAL ? Style.fg_red : Style.fg_yellow;
             lines.add(new TextTable.Cell(headline(problem), style).styled(coloured));
-            lines.add("  -> " + Terminal.text(nextStep(problem, fleet.at())));
+            lines.add("  -> " + Terminal.text(nextStep(problem, report.at())));
         }
-        for (JobStatus job : fleet.jobs()) {
-            Optional.ofNullable(fleet.details().outputs().get(job.name()))
-                    .ifPresent(output -> lines.addAll(output(job, output)));
+        for (JobReport job : report.jobs()) {
+            Optional.ofNullable(outputs.get(job.name())).ifPresent(output -> lines.addAll(output(job, output)));
         }
         if (!lines.isEmpty()) {
             lines.add("");
@@ -47,15 +48,15 @@ record ProblemsText(FleetStatus fleet, boolean coloured) {
     private String headline(Problem problem) {
         String output = problem.output().isEmpty() ? "" : ": " + problem.output();
         String since = problem.since()
-                .map(start -> " since " + EventText.clock(start, fleet.at()))
+                .map(start -> " since " + TimeText.clock(start, report.at()))
                 .orElse("");
         return problem.summary() + output + " [" + problem.kind() + since + "]";
     }
 
-    private static List<String> output(JobStatus job, OutputPart output) {
-        String heading = job.lastRun().failures().times() > 0
+    private static List<String> output(JobReport job, OutputPart output) {
+        String heading = job.isFailing()
                 ? "Output of the last failed run of " + job.name()
-                : job.name() + " is running on " + job.lastRun().node()
+                : job.name() + " is running on " + job.ofLastRun("node")
                         + output.silence()
                                 .map(time -> "; no output for " + TimeText.of(time))
                                 .orElse("");

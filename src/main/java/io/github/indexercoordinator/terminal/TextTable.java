@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.cli;
+package io.github.indexercoordinator.terminal;
 
 import io.github.indexercoordinator.event.PrintableText;
 import java.util.ArrayList;
@@ -7,43 +7,43 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /** A table for a person: columns as wide as they must be, two blanks between them. */
-final class TextTable {
+public final class TextTable {
     private final boolean coloured;
     private final List<List<Cell>> rows = new ArrayList<>();
 
     /** @param coloured whether styles are shown */
-    TextTable(boolean coloured) {
+    public TextTable(boolean coloured) {
         this.coloured = coloured;
     }
 
     /** What stands in a column; anything in it that could move a cursor is escaped. */
-    record Cell(String text, Style style) {
-        Cell {
+    public record Cell(String text, Style style) {
+        public Cell {
             text = PrintableText.escaped(text);
         }
 
-        static Cell plain(String text) {
+        public static Cell plain(String text) {
             return new Cell(text, Style.reset);
         }
 
         /** As it is printed. */
-        String styled(boolean coloured) {
+        public String styled(boolean coloured) {
             return !coloured || style == Style.reset ? text : style.on() + text + style.off();
         }
     }
 
-    void head(String... titles) {
+    public void head(String... titles) {
         rows.add(List.of(titles).stream()
                 .map(title -> new Cell(title, Style.bold))
                 .toList());
     }
 
-    void row(Cell... cells) {
+    public void row(Cell... cells) {
         rows.add(List.of(cells));
     }
 
     /** The lines, none of which ends with blanks. */
-    List<String> lines() {
+    public List<String> lines() {
         int columns = rows.stream().mapToInt(List::size).max().orElse(0);
         int[] widths = IntStream.range(0, columns).map(this::width).toArray();
         return rows.stream().map(row -> line(row, widths)).toList();

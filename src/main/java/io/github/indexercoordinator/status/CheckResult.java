@@ -1,44 +1,46 @@
-package io.github.indexercoordinator.cli;
+package io.github.indexercoordinator.status;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.fleet.Problem;
-import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.store.StoreConnections;
+import io.github.indexercoordinator.terminal.Terminal;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The result of {@code status --check}, following the conventions of Nagios plugins. */
-record CheckResult(State state, String headline, List<String> details) {
-    enum State {
+public record CheckResult(State state, String headline, List<String> details) {
+    public enum State {
         OK(0),
         WARNING(1),
         CRITICAL(2),
         UNKNOWN(3);
 
-        final int exitCode;
+        public final int exitCode;
 
         State(int exitCode) {
             this.exitCode = exitCode;
         }
     }
 
-    static CheckResult unknown(String reason) {
+    public static CheckResult unknown(String reason) {
         return new CheckResult(State.UNKNOWN, reason, List.of());
     }
 
-    static CheckResult of(FleetStatus fleet) {
-        List<Problem> problems = fleet.problems().stream()
-                .filter(problem -> !problem.isSilenced())
-                .toList();
-        int silenced = fleet.problems().size() - problems.size();
-        List<String> details = fleet.problems().stream()
+    public static CheckResult of(StatusReport report, Configuration configuration) {
+        List<Problem> all = report.problems();
+        List<Problem> problems =
+                all.stream().filter(problem -> !problem.isSilenced()).toList();
+        int silenced = all.size() - problems.size();
+        List<String> details = all.stream()
                 .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> "
-                        + ProblemsText.nextStep(problem, fleet.at()))
+                        + ProblemsText.nextStep(problem, report.at()))
                 .toList();
-        if (fleet.readFailure().isPresent()) {
-            return new CheckResult(State.UNKNOWN, fleet.readFailure().get(), details);
+        if (report.readFailure().isPresent()) {
+            return new CheckResult(State.UNKNOWN, report.readFailure().get(), details);
         }
         if (problems.isEmpty()) {
-            List<String> missing = fleet.snapshot().missing();
-            return missing.isEmpty() || !Servers.shared(fleet.snapshot().configuration())
+            List<String> missing = report.fields().list("missing", String.class);
+            return missing.isEmpty() || !StoreConnections.shared(configuration)
                     ? new CheckResult(
                             State.OK, "no problems" + (silenced == 0 ? "" : " (" + silenced + " silenced)"), details)
                     : unknown("could not read the " + String.join(" and ", missing));
@@ -51,7 +53,7 @@ record CheckResult(State state, String headline, List<String> details) {
     }
 
     /** Nagios would read everything after a vertical bar as performance data. */
-    List<String> lines() {
+    public List<String> lines() {
         return Stream.concat(Stream.of(state + ": " + headline), details.stream())
                 .map(line -> Terminal.text(line).replace('|', '/'))
                 .toList();

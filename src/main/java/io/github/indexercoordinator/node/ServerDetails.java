@@ -1,0 +1,71 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.event.redis.RedisHistory;
+import io.github.indexercoordinator.event.redis.RedisOutputs;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.magento.watch.ViewBacklog;
+import io.github.indexercoordinator.status.JobOutputs;
+import io.github.indexercoordinator.status.StatusDetails;
+import io.github.indexercoordinator.status.StatusReport;
+import io.github.indexercoordinator.status.StoreStatusReader;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads the details of a status report, and job output, from the configured servers. */
+public record ServerDetails(Configuration configuration, Servers servers) implements StatusDetails, JobOutputs {
+    /** Together with the current hour, one day. */
+    private static final Duration HOURS_BEFORE = Duration.ofHours(23);
+
+    /** Reads a whole report from the lock stores. See {@link StoreStatusReader#read}. */
+    public Future<StatusReport> report(List<String> named) {
+        return new StoreStatusReader(configuration, FleetSources.of(servers.stores()), this).read(named);
+    }
+
+    @Override
+    public Future<Optional<Map<String, Long>>> skips(Instant now) {
+        return servers.history()
+                .map(history -> skips(history, now).map(Optional::of).otherwise(Optional.empty()))
+                .orElseGet(() -> Future.succeededFuture(Optional.empty()));
+    }
+
+    private static Future<Map<String, Long>> skips(RedisHistory history, Instant now) {
+        return history.skipCounts(now.minus(HOURS_BEFORE), now)
+                .map(counts -> counts.stream()
+                        .collect(Collectors.groupingBy(
+                                RedisHistory.SkipCount::indexer,
+                                Collectors.summingLong(RedisHistory.SkipCount::count))));
+    }
+
+    @Override
+    public Future<List<LockStatus>> programs() {
+        return configuration.door().isPresent() ? servers.operations().chosen() : Future.succeededFuture(List.of());
+    }
+
+    @Override
+    public Future<Map<String, ViewBacklog>> backlogs(Set<String> jobs) {
+        return servers.backlogs()
+                .map(known -> known.of(jobs).otherwise(Map.of()))
+                .orElseGet(() -> Future.succeededFuture(Map.of()));
+    }
+
+    @Override
+    public Future<Optional<OutputPart>> read(String job, String runId, boolean failed) {
+        Optional<RedisOutputs> kept = servers.outputs();
+        if (failed && kept.isPresent()) {
+            // A run that printed nothing must not be shown with the output of another.
+            return kept.get()
+                    .read(job, Optional.of(runId).filter(id -> !id.isEmpty()))
+                    .map(found -> found.map(part -> OutputPart.whole(part.text())));
+        }
+        return servers.output(job, runId, 0);
+    }
+}
