@@ -8,6 +8,7 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.filter.JavaDocLikeClassFilter;
 import japicmp.model.AccessModifier;
+import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -72,8 +74,18 @@ final class JavaApiIT {
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
         // A filter also matches the type's nested types.
         listedTypes().forEach(type -> options.getFilters().getIncludes().add(new JavaDocLikeClassFilter(type)));
-        return new JarArchiveComparator(options)
+        List<JApiClass> compared = new JarArchiveComparator(options)
                 .compare(new JApiCmpArchive(older.toFile(), "older"), new JApiCmpArchive(newer.toFile(), "newer"));
+        // Whatever the option above says, japicmp counts the removal of a package-private member as a break.
+        for (JApiClass type : compared) {
+            type.getMethods().removeIf(JavaApiIT::wasPackagePrivate);
+            type.getConstructors().removeIf(JavaApiIT::wasPackagePrivate);
+        }
+        return compared;
+    }
+
+    private static boolean wasPackagePrivate(JApiBehavior member) {
+        return member.getAccessModifier().getOldModifier().equals(Optional.of(AccessModifier.PACKAGE_PROTECTED));
     }
 
     /** The methods of opaque types return internal types, which may move, so only their linkage is compared. */
