@@ -114,6 +114,21 @@ History:
     events: { type: array, items: { $ref: "#/components/schemas/Event" } }
     next: { type: string, description: Pass as `until` to read the next page. }
 
+RunEvents:
+  type: object
+  required: [events]
+  properties:
+    events: { type: array, items: { $ref: "#/components/schemas/Event" }, description: Newest first. }
+
+OutputChunk:
+  type: object
+  required: [node, text]
+  properties:
+    node: { type: string, description: The node that ran the job; empty if unknown. }
+    text: { type: string }
+    next: { type: integer, format: int64, description: Pass as `offset` in the next request. Absent in the last chunk. }
+    partial: { type: string, description: Why the chunks are not the whole output. Absent if they are. }
+
 Output:
   description: Empty if the run is unknown.
   type: object

@@ -323,10 +323,74 @@ paths:
           description: No lock store responds.
         default: { $ref: "#/components/responses/Error" }
 
+  /api/runs/{runId}:
+    get:
+      operationId: getRun
+      summary: Read a run's events
+      security: [{ token: [] }]
+      parameters:
+        - name: runId
+          in: path
+          required: true
+          schema: { type: string }
+        - name: indexer
+          in: query
+          required: true
+          schema: { type: string }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/RunEvents" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: A parameter is missing or invalid.
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: No source knows the run.
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/runs/{runId}/full-output:
+    get:
+      operationId: getFullOutput
+      summary: Read one chunk of a run's full output
+      security: [{ token: [] }]
+      parameters:
+        - name: runId
+          in: path
+          required: true
+          schema: { type: string }
+        - name: indexer
+          in: query
+          required: true
+          schema: { type: string }
+        - name: offset
+          in: query
+          schema: { type: integer, format: int64, minimum: 0, default: 0 }
+          description: The previous chunk's `next`.
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/OutputChunk" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: A parameter is missing or invalid.
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The token is missing or wrong.
+        "404":
+          $ref: "#/components/responses/Error"
+          description: The output is unavailable, and `detail` says why.
+        default: { $ref: "#/components/responses/Error" }
+
   /api/runs/{runId}/output:
     get:
       operationId: getOutput
-      summary: Read a run's output
+      summary: Read the last lines of a run's output
       security: [{ token: [] }]
       parameters:
         - name: runId

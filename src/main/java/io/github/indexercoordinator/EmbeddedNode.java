@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.StateFolder;
 import io.github.indexercoordinator.config.ThisUser;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardLauncher;
@@ -63,13 +64,16 @@ public final class EmbeddedNode {
         configuration.warnings().forEach(LOG::warn);
         ThisUser.rootWarning().ifPresent(LOG::warn);
         Secret token = configuration.http().token();
+        Path home = Path.of(System.getProperty("user.home"));
         if (!token.present()) {
-            Path home = Path.of(System.getProperty("user.home"));
             token = TokenFile.usual(System.getenv(), home).readOrCreate(new SecureRandom());
         }
         BootClock clock = SystemBootClock.ofThisHost();
         HostResources host = new HostResources(clock, Clock.systemUTC(), new GuardLauncher(GuardTools.find(), clock));
-        return new NodeVerticle(configuration, host, token, ConfigurationLoader.ofProcess(shops.insisting()));
+        NodeVerticle node =
+                new NodeVerticle(configuration, host, token, ConfigurationLoader.ofProcess(shops.insisting()));
+        node.storeRunsIn(StateFolder.usual(System.getenv(), home));
+        return node;
     }
 
     /** The port of the HTTP API and the dashboard, which is useful with {@code http.port: 0}. */

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.StateFolder;
 import io.github.indexercoordinator.config.ThisUser;
 import io.github.indexercoordinator.config.Version;
 import io.github.indexercoordinator.http.TokenFile;
@@ -116,7 +117,9 @@ final class ForegroundNode implements NodeRunner {
         try {
             ConfigurationLoader discovery = ConfigurationLoader.ofProcess(
                     MagentoInstallations.ofProcess().insisting());
-            work(vertx, new NodeVerticle(configuration, host, token, discovery), configuration);
+            NodeVerticle node = new NodeVerticle(configuration, host, token, discovery);
+            node.storeRunsIn(StateFolder.usual(System.getenv(), Path.of(System.getProperty("user.home"))));
+            work(vertx, node, configuration);
         } finally {
             close(vertx);
         }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.history.FleetHistory;
 import io.github.indexercoordinator.link.LinkFailure;
 
 /** Ends a command with a line for the user and an exit code; no fault of the program. */
@@ -26,7 +27,7 @@ public final class CommandFailure extends Exception {
     static CommandFailure ofRedis(Throwable cause) {
         boolean unfit = cause instanceof LinkFailure failure && failure.unfit();
         return new CommandFailure(
-                unfit ? ExitCode.CONFIGURATION : ExitCode.UNAVAILABLE, RedisOrNode.unavailable(cause));
+                unfit ? ExitCode.CONFIGURATION : ExitCode.UNAVAILABLE, FleetHistory.redisUnavailable(cause));
     }
 
     /** The same failure with what went wrong before it. */

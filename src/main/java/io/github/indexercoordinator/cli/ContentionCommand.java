@@ -2,20 +2,21 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.event.EventId;
-import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.history.History;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,16 +75,18 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
             if (at == null) {
-                print(loop.await(() -> contention(loop.vertx(), configuration, wanted, target)));
+                Instant begin = Instant.now().minus(since);
+                print(loop.await(() -> HistorySession.read(
+                                loop.vertx(),
+                                configuration,
+                                root.host(),
+                                target,
+                                history -> new ContentionReading(wanted, history, InstantSource.system()).read(begin)))
+                        .json(wanted, MOST_SKIPS));
             } else {
                 Instant moment = at;
-                List<JsonObject> events = loop.await(() -> RunSource.read(
-                        loop.vertx(),
-                        configuration,
-                        root.host().clock(),
-                        target,
-                        this::note,
-                        source -> around(moment, wanted, source)));
+                List<JsonObject> events = loop.await(() -> HistorySession.read(
+                        loop.vertx(), configuration, root.host(), target, history -> around(moment, wanted, history)));
                 print(json ? List.of(new JsonArray(events).encode()) : MomentText.lines(moment, events));
             }
         }
@@ -91,16 +94,18 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
     }
 
     /** The events of each indexer, the oldest first. */
-    private Future<List<JsonObject>> around(Instant moment, List<String> indexers, RunSource source) {
+    private Future<List<JsonObject>> around(Instant moment, List<String> indexers, History history) {
         Instant begin = moment.minus(MomentText.AROUND);
         EventId end = new EventId(moment.plus(MomentText.AROUND).toEpochMilli(), 0);
         List<JsonObject> events = new ArrayList<>();
+        Set<String> warned = new HashSet<>();
         Future<?> read = Future.succeededFuture();
         for (String indexer : indexers) {
             History.Query query =
                     new History.Query(Optional.of(indexer), begin, Optional.of(end), Limits.HISTORY_EVENTS, true);
-            read = read.compose(before -> source.events(query)).onSuccess(page -> {
-                events.addAll(page.events());
+            read = read.compose(before -> history.read(query)).onSuccess(page -> {
+                page.events().forEach(event -> events.add(event.json()));
+                page.outage().map(History.Outage::warning).filter(warned::add).ifPresent(this::note);
                 if (page.next().isPresent()) {
                     note("The list is incomplete: older events of " + indexer + " are omitted.");
                 }
@@ -109,28 +114,6 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
         return read.map(all -> events.stream()
                 .sorted(Comparator.comparing(event -> EventText.of(event, "at")))
                 .toList());
-    }
-
-    /** As {@code GET /api/contention} gives it: from Redis, or from a node when there is none or it does not respond. */
-    private Future<JsonObject> contention(
-            Vertx vertx, Configuration configuration, List<String> wanted, NodeTarget target) {
-        Instant begin = Instant.now().minus(since);
-        return RedisOrNode.ask(
-                vertx,
-                configuration,
-                root.host().clock(),
-                servers -> servers.contention(wanted)
-                        .orElseThrow()
-                        .read(begin)
-                        .map(known -> known.json(wanted, MOST_SKIPS)),
-                whyNotRedis -> {
-                    StringBuilder path = new StringBuilder("/api/contention?since=" + begin);
-                    wanted.forEach(indexer ->
-                            path.append("&indexer=").append(URLEncoder.encode(indexer, StandardCharsets.UTF_8)));
-                    return new NodeClient(vertx, target, configuration.fleet())
-                            .get(path.toString())
-                            .recover(cause -> Future.failedFuture(CommandFailure.after(whyNotRedis, cause)));
-                });
     }
 
     private void print(JsonObject contention) {

@@ -5,6 +5,8 @@ public enum ExitCode {
     DONE(0),
     RUN_FAILED(1),
     USAGE(64),
+    /** Only a part of the requested output was printed. */
+    PARTIAL(65),
     UNAVAILABLE(69),
     INTERNAL(70),
     HELD(75),

@@ -1,54 +1,61 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.cli.RunRecords.State;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.event.History;
-import io.github.indexercoordinator.event.OutputPart;
-import io.github.indexercoordinator.event.RunHistory.RecordedRun;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
-import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.MissingOutput;
+import io.github.indexercoordinator.history.OutputChunk;
+import io.github.indexercoordinator.history.OutputPart;
+import io.github.indexercoordinator.history.RunHistory.RecordedRun;
+import io.github.indexercoordinator.history.RunRecords;
+import io.github.indexercoordinator.history.RunRecords.State;
+import io.github.indexercoordinator.history.RunReference;
 import io.github.indexercoordinator.terminal.Terminal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code logs}: what a run prints or has printed, on whichever server it runs. */
+/** {@code logs}: a run's output, from whichever server ran it. */
 @Command(
         name = "logs",
         description = {
-            "Prints the last 64 KiB of output of a job's newest run. Without Redis, use it on the node"
-                    + " that ran the job.",
-            "Output is kept until the node restarts. Redis keeps the last 16 KiB of a failed run for 7 days."
+            "Prints the last 64 KiB of output of a job's newest run, or all of it with --full. Without Redis, use it"
+                    + " on the server that ran the job.",
+            "Exits with 69 if the output is unavailable, and with 65 if --full can print only a part of it."
         })
 final class LogsCommand extends Subcommand implements Callable<Integer> {
-    private static final Duration KEPT = Duration.ofDays(7);
+    /** Usually enough to find the newest run, unless execs have followed it. */
+    private static final int FIRST_EVENTS = 10;
 
-    private String indexer = "";
     /** The run being printed; null until one is chosen. */
     private @Nullable String shown;
 
     private long lines;
     private boolean waiting;
+    private String lastWarning = "";
     /** The finished run that --follow passes over; null before the first poll. */
     private @Nullable String passedOver;
 
     @Parameters(paramLabel = "JOB", description = "The job.")
-    private String named = "";
+    private String job = "";
 
     @Option(names = "--run", paramLabel = "ID", description = "Show this run instead. The runs command lists the ids.")
     private @Nullable String run;
+
+    @Option(names = "--full", description = "Print the whole output that the run's node has stored.")
+    private boolean full;
 
     @Option(
             names = "--follow",
@@ -64,30 +71,28 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (full && follow) {
+            throw misused("--full and --follow cannot be combined; use --full after the run has ended");
+        }
         Configuration configuration = root.configuration();
-        indexer = NamedIndexers.check(List.of(named), configuration).get(0);
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
-            return loop.await(() -> RunSource.read(
+            return loop.await(() -> HistorySession.read(
                             loop.vertx(),
                             configuration,
-                            root.host().clock(),
+                            root.host(),
                             target,
-                            this::note,
-                            source -> show(loop.vertx(), source)))
+                            history -> HistorySession.checkJob(history, configuration, job)
+                                    .compose(known -> show(loop.vertx(), history))))
                     .value();
         }
     }
 
-    private Future<ExitCode> show(Vertx vertx, RunSource source) {
-        History.Query query =
-                new History.Query(Optional.of(indexer), Instant.now().minus(KEPT), Limits.HISTORY_EVENTS, false);
-        return source.records(List.of(indexer), query).compose(records -> {
-            String id = run != null ? run : shown;
-            Optional<RecordedRun> found = records.runs().stream()
-                    .filter(each ->
-                            id == null ? each.kind() == RunKind.JOB : each.id().equals(id))
-                    .findFirst();
+    private Future<ExitCode> show(Vertx vertx, FleetHistory history) {
+        String id = run != null ? run : shown;
+        return (id == null ? newestRuns(history) : history.runs(History.Query.ofRun(job, id))).compose(records -> {
+            records.page().outage().map(History.Outage::warning).ifPresent(this::warnOnce);
+            Optional<RecordedRun> found = id == null ? newestJobRun(records) : records.run(id);
             if (passedOver == null) {
                 passedOver = found.filter(newest -> !active(records.state(newest)))
                         .map(RecordedRun::id)
@@ -96,13 +101,30 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             if (follow
                     && id == null
                     && found.map(RecordedRun::id).orElse(passedOver).equals(passedOver)) {
-                return await(vertx, source);
+                return await(vertx, history);
             }
             if (found.isPresent()) {
-                return showRun(vertx, source, found.get(), records.state(found.get()));
+                return showRun(vertx, history, found.get(), records.state(found.get()));
             }
-            return id == null ? none(records) : showUnlisted(source, id, records);
+            // The output may outlast the run's events.
+            return id == null ? none(records) : print(history, records.reference(job, id));
         });
+    }
+
+    private Future<RunRecords> newestRuns(FleetHistory history) {
+        IntFunction<Future<RunRecords>> read =
+                limit -> history.runs(new History.Query(Optional.of(job), Instant.EPOCH, limit, /* skips= */ false));
+        return read.apply(FIRST_EVENTS)
+                .compose(records ->
+                        newestJobRun(records).isEmpty() && records.page().next().isPresent()
+                                ? read.apply(Limits.HISTORY_EVENTS)
+                                : Future.succeededFuture(records));
+    }
+
+    private static Optional<RecordedRun> newestJobRun(RunRecords records) {
+        return records.runs().stream()
+                .filter(each -> each.kind() == RunKind.JOB)
+                .findFirst();
     }
 
     private static boolean active(State state) {
@@ -110,15 +132,24 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     }
 
     /** The state was read before the output, so the output of an ended run is final. */
-    private Future<ExitCode> showRun(Vertx vertx, RunSource source, RecordedRun chosen, State state) {
+    private Future<ExitCode> showRun(Vertx vertx, FleetHistory history, RecordedRun chosen, State state) {
+        if (full) {
+            return print(history, chosen.reference()).andThen(printed -> {
+                tell(chosen.latest().json());
+                noteState(state, Optional.empty());
+            });
+        }
         if (shown == null && follow && active(state)) {
             tell(chosen.latest().json());
         }
         shown = chosen.id();
-        return source.output(indexer, chosen.id(), lines).compose(part -> {
+        return history.tail(chosen.reference(), lines).transform(tail -> {
+            Optional<OutputPart> part = Optional.ofNullable(tail.result());
             part.ifPresent(this::print);
-            if (follow && active(state) && chosen.kind() == RunKind.JOB && (part.isPresent() || source.fleetWide())) {
-                return again(vertx, source);
+            // With Redis, a node that does not respond may do so later, or its run is taken over.
+            boolean mayContinue = part.isPresent() || (lastWarning.isEmpty() && chosen.kind() == RunKind.JOB);
+            if (follow && active(state) && mayContinue) {
+                return again(vertx, history);
             }
             tell(chosen.latest().json());
             noteState(state, part);
@@ -126,9 +157,37 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 passedOver = shown;
                 shown = null;
                 lines = 0;
-                return await(vertx, source);
+                return await(vertx, history);
             }
-            return Future.succeededFuture(part.isPresent() ? ExitCode.DONE : missing(whyMissing(source, chosen)));
+            return part.isPresent() ? Future.succeededFuture(ExitCode.DONE) : missing(chosen.reference(), tail.cause());
+        });
+    }
+
+    private Future<ExitCode> print(FleetHistory history, RunReference reference) {
+        Future<ExitCode> printed = full
+                ? history.chunk(reference, 0).compose(first -> printFrom(history, reference, first, Optional.empty()))
+                : history.tail(reference, lines).onSuccess(this::print).map(ExitCode.DONE);
+        return printed.recover(cause -> missing(reference, cause));
+    }
+
+    /** @param partial what an earlier chunk has reported */
+    private Future<ExitCode> printFrom(
+            FleetHistory history, RunReference reference, OutputChunk chunk, Optional<String> partial) {
+        print(chunk.text());
+        Optional<String> notice = chunk.partial().or(() -> partial);
+        // A reader such as head may have closed the pipe.
+        if (chunk.next().isEmpty() || commandLine().getOut().checkError()) {
+            notice.ifPresent(this::note);
+            boolean whole = notice.isEmpty() && !commandLine().getOut().checkError();
+            return Future.succeededFuture(whole ? ExitCode.DONE : ExitCode.PARTIAL);
+        }
+        return history.chunk(reference.on(chunk.node()), chunk.next().get()).transform(next -> {
+            if (next.succeeded()) {
+                return printFrom(history, reference, next.result(), notice);
+            }
+            note("The output from " + chunk.node() + " is partial: the rest cannot be read, because "
+                    + next.cause().getMessage() + ".");
+            return Future.succeededFuture(ExitCode.PARTIAL);
         });
     }
 
@@ -143,69 +202,57 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private String whyMissing(RunSource source, RecordedRun chosen) {
-        if (chosen.kind() != RunKind.JOB) {
-            return "Run " + chosen.id() + " is an exec or a socket lock, whose output is not captured.";
+    private Future<ExitCode> missing(RunReference reference, Throwable cause) {
+        if (!(cause instanceof MissingOutput missing)) {
+            return Future.failedFuture(cause);
         }
-        return source.fleetWide() ? notKept(chosen.id()) : onNode(chosen.node(), chosen.id());
+        note(missing.sentence(reference.id()));
+        boolean unknownRun = reference.node().isEmpty() && missing.kind() == MissingOutput.Kind.NOT_HERE;
+        return Future.succeededFuture(unknownRun ? ExitCode.USAGE : ExitCode.UNAVAILABLE);
     }
 
-    /** A run that is not in the history. Its output may still exist, and the ledger names the last failed run. */
-    private Future<ExitCode> showUnlisted(RunSource source, String id, RunRecords records) {
-        String node = records.locks().values().stream()
-                .map(status -> status.ledger().last().info().failures())
-                .filter(failures -> failures.runId().equals(id))
-                .map(RunInfo.Failures::node)
-                .findFirst()
-                .orElse("the node that ran it");
-        return source.output(indexer, id, lines).map(part -> {
-            part.ifPresent(this::print);
-            return part.isPresent() ? ExitCode.DONE : missing(source.fleetWide() ? notKept(id) : onNode(node, id));
-        });
-    }
-
-    private String onNode(String node, String id) {
-        return "The output is on " + node
-                + ", unless that node has restarted. Run this there: indexer-coordinator logs " + indexer + " --run="
-                + id;
-    }
-
-    private static String notKept(String id) {
-        return "The output of run " + id
-                + " is unavailable. It is kept for 7 days for failed runs, otherwise until the node restarts.";
-    }
-
-    private ExitCode missing(String explanation) {
-        note(explanation);
-        return run == null ? ExitCode.DONE : ExitCode.USAGE;
-    }
-
+    /** It is no error that a job has never run, unless its full output is requested. */
     private Future<ExitCode> none(RunRecords records) {
-        boolean complete = records.page().complete() && records.page().next().isEmpty();
-        note("No run of " + indexer + " found in " + (complete ? "the last 7 days." : "the available history.")
+        boolean neverRan = records.runs().isEmpty()
+                && Optional.ofNullable(records.locks().get(job))
+                        .filter(status -> status.ledger().fence() == 0)
+                        .isPresent();
+        note("No run of " + job + " found" + (neverRan ? "." : " in the available history.")
                 + (records.runs().isEmpty() ? "" : " The output of exec and of socket locks is not captured."));
-        return Future.succeededFuture(ExitCode.DONE);
+        return Future.succeededFuture(neverRan && !full ? ExitCode.DONE : ExitCode.UNAVAILABLE);
     }
 
-    private Future<ExitCode> await(Vertx vertx, RunSource source) {
+    private Future<ExitCode> await(Vertx vertx, FleetHistory history) {
         if (!waiting) {
             waiting = true;
-            note(indexer + " is not running; waiting for its next run");
+            note(job + " is not running; waiting for its next run");
         }
-        return again(vertx, source);
+        return again(vertx, history);
     }
 
-    private Future<ExitCode> again(Vertx vertx, RunSource source) {
-        return vertx.timer(1, TimeUnit.SECONDS).compose(due -> show(vertx, source));
+    private Future<ExitCode> again(Vertx vertx, FleetHistory history) {
+        return vertx.timer(1, TimeUnit.SECONDS).compose(due -> show(vertx, history));
+    }
+
+    private void warnOnce(String warning) {
+        if (!warning.equals(lastWarning)) {
+            lastWarning = warning;
+            note(warning);
+        }
     }
 
     private void print(OutputPart part) {
         if (part.from() > lines) {
             long omitted = part.from() - lines;
-            note(omitted + (omitted == 1 ? " earlier line is" : " earlier lines are") + " no longer available.");
+            note(omitted + (omitted == 1 ? " earlier line is" : " earlier lines are") + " not shown; use --full.");
         }
         lines = part.next();
-        print(part.text().lines().map(Terminal::text).toList());
+        print(part.text());
+    }
+
+    private void print(String output) {
+        commandLine().getOut().print(Terminal.output(output));
+        commandLine().getOut().flush();
     }
 
     private void tell(JsonObject event) {

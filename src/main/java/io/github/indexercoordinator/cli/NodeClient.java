@@ -1,8 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.event.EventId;
-import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.history.MissingOutput;
 import io.github.indexercoordinator.http.FleetRule;
 import io.github.indexercoordinator.http.TokenProof;
 import io.github.indexercoordinator.link.TrustedCertificates;
@@ -22,6 +21,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** A node as a command asks it over HTTP. */
 final class NodeClient {
@@ -51,18 +51,15 @@ final class NodeClient {
                 .map(answer -> Optional.ofNullable(answer.getJsonObject("decision")));
     }
 
-    /** The node's view of the history. Without Redis it has only its own events since it started. */
-    Future<History.Page> history(History.Query query) {
-        String path = "/api/history?limit=" + query.limit() + "&since=" + query.since() + "&skips=" + query.skips()
-                + query.before().map(end -> "&until=" + end).orElse("")
-                + query.indexer().map(name -> "&indexer=" + encode(name)).orElse("");
-        return get(path)
-                .map(answer -> new History.Page(
-                        answer.getBoolean("complete", false),
-                        answer.getJsonArray("events").stream()
-                                .map(JsonObject.class::cast)
-                                .toList(),
-                        EventId.read(answer.getString("next", ""))));
+    /** Like {@link #get}, but fails with {@link MissingOutput} and the node's explanation if the status is 404. */
+    Future<JsonObject> find(String path) {
+        return ask(
+                HttpMethod.GET,
+                path,
+                Buffer.buffer(),
+                answer -> answer.status() == 404
+                        ? Future.failedFuture(MissingOutput.gone(problem(answer.status(), answer.content())))
+                        : judge(answer));
     }
 
     URI url() {
@@ -79,11 +76,16 @@ final class NodeClient {
     }
 
     private Future<JsonObject> ask(HttpMethod method, String path, Buffer body) {
+        return ask(method, path, body, this::judge);
+    }
+
+    private Future<JsonObject> ask(
+            HttpMethod method, String path, Buffer body, Function<Answer, Future<Buffer>> judge) {
         return send(options(method, path), body)
                 .compose(answer -> node.token().present() && (answer.status() == 401 || seesMore(method, answer))
                         ? send(proven(method + " " + path, options(method, path), answer.challenge()), body)
                         : Future.succeededFuture(answer))
-                .compose(this::judge)
+                .compose(judge)
                 .map(JsonObject::new)
                 .recover(cause -> Future.failedFuture(failure(cause)));
     }
@@ -145,7 +147,7 @@ final class NodeClient {
     }
 
     private Throwable failure(Throwable cause) {
-        if (cause instanceof CommandFailure) {
+        if (cause instanceof CommandFailure || cause instanceof MissingOutput) {
             return cause;
         }
         if (cause instanceof DecodeException) {

@@ -1,22 +1,25 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.cli.RunRecords.State;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventJson;
-import io.github.indexercoordinator.event.History;
-import io.github.indexercoordinator.event.RunHistory.RecordedRun;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.RunHistory.RecordedRun;
+import io.github.indexercoordinator.history.RunRecords;
+import io.github.indexercoordinator.history.RunRecords.State;
 import io.github.indexercoordinator.terminal.TextTable;
 import io.github.indexercoordinator.terminal.TextTable.Cell;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,6 +44,9 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
             description = "How far to look back. Default: 24h.")
     private Duration since = Duration.ofHours(24);
 
+    @Option(names = "--failed", description = "List only runs that did not succeed, including lost ones.")
+    private boolean failed;
+
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
 
@@ -54,32 +60,30 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Configuration configuration = root.configuration();
-        List<String> whose =
-                named.stream().anyMatch(LockKeys::isChosen) ? named : NamedIndexers.check(named, configuration);
-        List<String> jobs =
-                whose.isEmpty() ? List.copyOf(configuration.indexers().keySet()) : whose;
+        Optional<String> job = named.stream().findFirst();
         History.Query query =
-                new History.Query(whose.stream().findFirst(), Instant.now().minus(since), Limits.HISTORY_EVENTS, false);
+                new History.Query(job, Instant.now().minus(since), Limits.HISTORY_EVENTS, /* skips= */ false);
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
-            return loop.await(() -> RunSource.read(
+            RunRecords records = loop.await(() -> HistorySession.read(
                     loop.vertx(),
                     configuration,
-                    root.host().clock(),
+                    root.host(),
                     target,
-                    this::note,
-                    source -> source.records(jobs, query).map(records -> {
-                        list(records, query.since());
-                        noteOmissions(
-                                records.page(), source, configuration.history().keep());
-                        return ExitCode.DONE.value();
-                    })));
+                    history -> job.filter(name -> !LockKeys.isChosen(name))
+                            .<Future<?>>map(name -> HistorySession.checkJob(history, configuration, name))
+                            .orElseGet(Future::succeededFuture)
+                            .compose(known -> failed ? history.failures(query) : history.runs(query))));
+            list(records, query.since());
+            noteOmissions(records.page(), configuration.history().keep());
+            return ExitCode.DONE.value();
         }
     }
 
     private void list(RunRecords records, Instant from) {
         List<RecordedRun> runs = records.runs().stream()
                 .filter(run -> !run.latest().event().at().isBefore(from) || records.state(run) == State.RUNNING)
+                .filter(run -> !failed || records.unsuccessful(run))
                 .toList();
         print(
                 json
@@ -89,13 +93,19 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
                         : table(runs, records));
     }
 
-    private void noteOmissions(History.Page page, RunSource source, Duration keep) {
+    private void noteOmissions(History.Page page, Duration keep) {
+        page.outage().map(History.Outage::warning).ifPresent(this::note);
         if (page.next().isPresent()) {
-            note("The list is incomplete: older runs are omitted after " + Limits.HISTORY_EVENTS + " events.");
-        } else if (source.fleetWide() && !page.complete()) {
-            note("The list may be incomplete: older runs were trimmed from the history or are too far back to search.");
-        } else if (source.fleetWide() && since.compareTo(keep) > 0) {
-            note("The list may be incomplete: history.keep removes runs older than " + TimeText.of(keep) + ".");
+            note("The list is incomplete: older runs are omitted"
+                    + (failed ? "." : " after " + Limits.HISTORY_EVENTS + " events."));
+        } else if (page.outage().isEmpty() && !page.complete()) {
+            note(page.completeSince()
+                    .map(start -> "The list may be incomplete before "
+                            + EventText.SECOND.format(start.atZone(ZoneId.systemDefault()))
+                            + (since.compareTo(keep) > 0
+                                    ? ": history.keep removes runs older than " + TimeText.of(keep) + "."
+                                    : ": Redis no longer has the older runs of all nodes."))
+                    .orElse("The list may be incomplete: most Redis servers are unreachable."));
         }
     }
 
@@ -117,7 +127,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
 
     private List<String> table(List<RecordedRun> runs, RunRecords records) {
         if (runs.isEmpty()) {
-            return List.of("No runs found in the last " + TimeText.of(since) + ".");
+            return List.of((failed ? "No failed runs" : "No runs") + " found in the last " + TimeText.of(since) + ".");
         }
         TextTable table = new TextTable(coloured());
         table.head("STARTED", "JOB", "NODE", "TOOK", "RUN", "RESULT");

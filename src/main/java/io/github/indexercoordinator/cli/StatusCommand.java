@@ -2,7 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
-import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.node.ServerDetails;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.status.CheckResult;

@@ -42,7 +42,7 @@ record TriggerReport(Subcommand command, TriggerRequest request, boolean json, b
         }
         String line = job + ": " + verdict.message() + (request.waits() ? "" : ", id " + request.id());
         boolean failed = verdict.exitCode() != ExitCode.DONE && verdict.exitCode() != ExitCode.HELD;
-        if (verdict.kind() == Verdict.Kind.WARNING || (failed && silent())) {
+        if (failed && silent()) {
             command.note(line);
         } else {
             print(line);

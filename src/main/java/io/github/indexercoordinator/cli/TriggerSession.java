@@ -6,8 +6,9 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.event.EventReader;
-import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
@@ -127,7 +128,7 @@ final class TriggerSession {
 
     private Future<Void> send() {
         if (configuration.redis().topology() == Topology.NONE) {
-            return askNode(RedisOrNode.NO_REDIS);
+            return askNode(FleetHistory.NO_REDIS);
         }
         return transport
                 .subscribe(this::onEvent)
@@ -136,7 +137,7 @@ final class TriggerSession {
 
     private Future<Void> published(AsyncResult<Long> subscribers) {
         if (subscribers.failed()) {
-            return askNode(RedisOrNode.unavailable(subscribers.cause()));
+            return askNode(FleetHistory.redisUnavailable(subscribers.cause()));
         }
         if (subscribers.result() == 0) {
             return askNode("no node is subscribed to " + transport.channel());

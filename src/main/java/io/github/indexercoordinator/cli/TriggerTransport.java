@@ -2,7 +2,9 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.NodeApiHistory;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.AwaitedByRun;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -120,11 +122,9 @@ final class TriggerTransport {
                 .map(fence -> Instant.ofEpochMilli(fence / 1000).minus(Duration.ofHours(1)))
                 .orElseGet(() -> Instant.now().minus(configuration.triggers().remember()));
         History.Query query = new History.Query(Optional.of(job), since, Limits.HISTORY_EVENTS, /* skips= */ false);
-        History ofNode = same -> fromNode(client -> client.history(same));
-        return Optional.ofNullable(servers)
-                .flatMap(Servers::history)
-                .map(redis -> redis.orElse(ofNode))
-                .orElse(ofNode)
+        History ofNode = new NodeApiHistory(path -> fromNode(client -> client.find(path)));
+        return servers()
+                .history(new FleetHistory.Local(Optional.empty(), ofNode, "one node's events", Optional.empty()))
                 .read(query);
     }
 

@@ -3,10 +3,10 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
 import io.github.indexercoordinator.event.EventReader;
-import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
@@ -224,9 +224,7 @@ final class TriggerWait {
     private Future<Void> replayHistory(TriggerState state, boolean skipped) {
         return source.history(state)
                 .map(page -> {
-                    List<PublishedEvent> events = new ArrayList<>(page.events().stream()
-                            .flatMap(json -> EventReader.read(json).stream())
-                            .toList());
+                    List<PublishedEvent> events = new ArrayList<>(page.published());
                     Collections.reverse(events);
                     for (PublishedEvent published : events) {
                         ObservedRun.of(published.event()).ifPresent(past -> {
@@ -267,9 +265,8 @@ final class TriggerWait {
             }
         } else if (state.isPresent()) {
             decide(
-                    new Verdict(
-                            ExitCode.DONE,
-                            Verdict.Kind.WARNING,
+                    Verdict.result(
+                            ExitCode.UNAVAILABLE,
                             "this trigger has already run, but the outcome is unknown: it is no longer in the ledger or the history"));
         } else if (silentFor(SILENCE)) {
             decide(Verdict.result(

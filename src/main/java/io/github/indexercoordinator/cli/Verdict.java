@@ -10,8 +10,7 @@ record Verdict(ExitCode exitCode, Kind kind, String message) {
     enum Kind {
         /** A node's decision, or the outcome of a run. */
         RESULT,
-        /** A success that the caller must not take at face value. */
-        WARNING,
+
         /** No node accepted the trigger. */
         REFUSAL
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.history.PolledEvents;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -43,15 +44,13 @@ final class WatchCommand extends Subcommand implements Callable<Integer> {
     }
 
     private Future<Integer> poll(Vertx vertx, Configuration configuration, NodeTarget target, List<String> names) {
-        List<String> jobs =
-                names.isEmpty() ? List.copyOf(configuration.indexers().keySet()) : names;
-        return RunSource.read(
+        int jobs = configuration.indexers().size();
+        return HistorySession.read(
                 vertx,
                 configuration,
-                root.host().clock(),
+                root.host(),
                 target,
-                this::note,
-                source -> new PolledEvents(vertx, source, jobs, event -> show(event, names), this::note)
+                history -> new PolledEvents(vertx, history, jobs, event -> show(event, names), this::note)
                         .start()
                         .compose(started -> Promise.<Integer>promise().future()));
     }

@@ -74,6 +74,15 @@ public final class Limits {
     /** For how many runs. */
     public static final int OUTPUTS = 100;
 
+    /** Output of all runs that waits for the disk. */
+    public static final int OUTPUT_BUFFER_BYTES = 16 << 20;
+
+    /** Files of stored runs and their output. */
+    public static final int OUTPUT_FILES = 20_000;
+
+    /** Full output in one response. */
+    public static final int OUTPUT_CHUNK_BYTES = 256 << 10;
+
     public static final int CONFIGURATION_BYTES = 1 << 20;
     /** A file that another user may have written, and what Magento or PHP answer. */
     public static final int FILE_BYTES = 4 << 20;

@@ -1,11 +1,7 @@
 package io.github.indexercoordinator.contention;
 
-import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.event.History;
-import io.github.indexercoordinator.event.RecentEvents;
-import io.github.indexercoordinator.event.redis.RedisHistory;
-import io.github.indexercoordinator.event.redis.RedisHistory.Coverage;
-import io.github.indexercoordinator.event.redis.RedisHistory.SkipCount;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.SkipCount;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -13,52 +9,41 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Reads the contention from where the whole fleet's events are kept. Never waits.
- *
- * @param mostRuns about how many events of runs the history keeps at most
- */
-public record ContentionReading(Collection<String> indexers, RedisHistory history, int mostRuns, InstantSource clock) {
+/** Reads the contention of these jobs from the history. Never blocks. */
+public record ContentionReading(Collection<String> indexers, History history, InstantSource clock) {
     public ContentionReading {
         indexers = List.copyOf(indexers);
     }
 
-    /** The time from a moment until now; fails when Redis does not respond. */
+    /** Covers the period from this time until now. Fails if the history is unreachable. */
     public Future<Contention> read(Instant since) {
         Stories stories = new Stories(indexers, since);
         Instant until = clock.instant();
-        Future<Coverage> told = history.replay(since, stories);
-        Future<List<SkipCount>> counted = history.skipCounts(since, until);
-        return Future.all(told, counted).map(both -> {
+        AtomicLong events = new AtomicLong();
+        AtomicLong runEvents = new AtomicLong();
+        Future<History.Coverage> replayed = history.replay(since, event -> {
+            events.incrementAndGet();
+            runEvents.addAndGet(event.skip() ? 0 : 1);
+            stories.accept(event.json());
+        });
+        Future<List<SkipCount>> counted = history.skipCounts(since, until).otherwise(List.of());
+        return Future.all(replayed, counted).map(both -> {
             Map<String, Story> all = stories.told(until, counted.result());
-            return new Contention(since, until, partial(told.result(), all.values()), all);
+            List<String> partial = replayed.result()
+                    .outage()
+                    .map(outage -> List.of("%s: only this node's recent events (%,d) are available"
+                            .formatted(outage.reason(), events.get())))
+                    .orElseGet(() -> partial(replayed.result(), runEvents.get(), all.values()));
+            return new Contention(since, until, partial, all);
         });
     }
 
-    /**
-     * What one node remembers, for want of anything better: never the whole.
-     *
-     * @param why no more is known, for people
-     */
-    public static Future<Contention> remembered(
-            Collection<String> indexers, RecentEvents recent, Instant since, Instant until, String why) {
-        Stories stories = new Stories(indexers, since);
-        return History.of(recent)
-                .read(new History.Query(Optional.empty(), since, Limits.EVENTS, true))
-                .map(page -> {
-                    page.events().forEach(stories);
-                    String partial = "%s: only this node's recent events (%,d) are available"
-                            .formatted(why, page.events().size());
-                    return new Contention(since, until, List.of(partial), stories.told(until, List.of()));
-                });
-    }
-
-    private List<String> partial(Coverage told, Collection<Story> stories) {
+    private static List<String> partial(History.Coverage coverage, long runEvents, Collection<Story> stories) {
         List<String> partial = new ArrayList<>();
-        if (!told.whole() || told.runs() >= mostRuns) {
-            partial.add("the history has only the newest %,d run events".formatted(told.runs()));
+        if (!coverage.complete()) {
+            partial.add("the history has only the newest %,d run events".formatted(runEvents));
         }
         long known =
                 stories.stream().mapToLong(story -> Totals.of(story).skipped()).sum();

@@ -14,7 +14,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.PublishedEvent;
-import io.github.indexercoordinator.event.redis.RedisHistory.SkipCount;
+import io.github.indexercoordinator.history.SkipCount;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.contention;
 
 import io.github.indexercoordinator.event.RunOutcome;
-import io.github.indexercoordinator.event.redis.RedisHistory.SkipCount;
+import io.github.indexercoordinator.history.SkipCount;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

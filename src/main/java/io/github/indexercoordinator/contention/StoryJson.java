@@ -4,7 +4,7 @@ import io.github.indexercoordinator.contention.Story.Begin;
 import io.github.indexercoordinator.contention.Story.End;
 import io.github.indexercoordinator.contention.Story.Skip;
 import io.github.indexercoordinator.contention.Totals.Pair;
-import io.github.indexercoordinator.event.redis.RedisHistory.SkipCount;
+import io.github.indexercoordinator.history.SkipCount;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

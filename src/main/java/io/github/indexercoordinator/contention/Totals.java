@@ -3,7 +3,7 @@ package io.github.indexercoordinator.contention;
 import io.github.indexercoordinator.contention.Story.Begin;
 import io.github.indexercoordinator.contention.Story.Skip;
 import io.github.indexercoordinator.contention.Story.Wait;
-import io.github.indexercoordinator.event.redis.RedisHistory.SkipCount;
+import io.github.indexercoordinator.history.SkipCount;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

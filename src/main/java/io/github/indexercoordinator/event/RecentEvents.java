@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Remembers the last 1,000 events, without heartbeats: those of this node, and those it hears of others, each once even if it
@@ -57,7 +58,7 @@ public final class RecentEvents implements EventPublisher {
         public static Told of(JsonObject event) {
             String text = event.encode();
             String indexer = event.getValue("indexer") instanceof String name ? name : "";
-            return new Told(EventId.NONE, indexer, text, identity(event, text));
+            return new Told(EventId.NONE, indexer, text, identity(event, () -> text));
         }
 
         private Told at(EventId place) {
@@ -69,11 +70,12 @@ public final class RecentEvents implements EventPublisher {
         }
 
         /** Whether it came late makes it no other event. A run begins and ends once, whoever has worded that, and when. */
-        private static String identity(JsonObject event, String text) {
+        static String identity(JsonObject event, Supplier<String> encoded) {
             String name = String.valueOf(event.getValue("event"));
             if (ONCE_PER_RUN.contains(name) && event.getValue("runId") instanceof String run) {
                 return name + " " + run;
             }
+            String text = encoded.get();
             return text.endsWith(LATE) ? text.substring(0, text.length() - LATE.length()) + "}" : text;
         }
     }

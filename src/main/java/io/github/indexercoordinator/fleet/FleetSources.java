@@ -1,6 +1,11 @@
 package io.github.indexercoordinator.fleet;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.redis.EventNames;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.LedgerHistory;
+import io.github.indexercoordinator.history.redis.RedisHistory;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.StoreHealth;
@@ -9,7 +14,9 @@ import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -41,6 +48,16 @@ public record FleetSources(
                 redis,
                 stores.redis().eventNames(),
                 stores.mysql());
+}
+
+/** The events on all Redis servers. Its pages do not tell whether a stream was trimmed. */
+    public History history() {
+        Configuration.HistorySettings untrimmed =
+                new Configuration.HistorySettings(names.stream(), Integer.MAX_VALUE, Duration.ofDays(36_500));
+        List<History> servers = redis.values().stream()
+                .<History>map(link -> new RedisHistory(link::send, names, untrimmed))
+                .toList();
+        return new FleetHistory(servers, Optional.empty(), LedgerHistory.NONE, FleetHistory.Local.NONE);
     }
 
     /** A Redis connection that is up. */

@@ -2,8 +2,9 @@ package io.github.indexercoordinator.http;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
-import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.event.LiveEvent;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.history.History;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -42,7 +43,7 @@ public final class HistoryRoutes implements HttpRoutes {
     private static JsonObject json(RoutingContext request, History.Page page) {
         JsonObject json = new JsonObject()
                 .put("complete", page.complete())
-                .put("events", TokenRule.visible(request, page.events().stream()));
+                .put("events", TokenRule.visible(request, page.events().stream().map(LiveEvent::json)));
         page.next().ifPresent(place -> json.put("next", place.toString()));
         return json;
     }

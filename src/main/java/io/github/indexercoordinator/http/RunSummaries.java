@@ -1,15 +1,13 @@
 package io.github.indexercoordinator.http;
 
-import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
-import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.history.RunHistory;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/** Builds {@code runs} in {@code GET /api/overview}: one object per run, combined from its two events. */
+/** Renders {@code runs} in {@code GET /api/overview}. */
 final class RunSummaries {
     private static final List<String> START_FIELDS = List.of(
             "runId",
@@ -30,30 +28,31 @@ final class RunSummaries {
 
     /** Both the events and the result are ordered newest first. An exec of several jobs is no run of this one. */
     static JsonArray of(List<JsonObject> events) {
-        Map<Object, JsonObject> runs = new LinkedHashMap<>();
-        for (JsonObject json : events) {
-            EventReader.read(json).ifPresent(published -> {
-                if (published.event() instanceof LockWon start && !json.containsKey("scope")) {
-                    merge(runs, json, START_FIELDS).put("startedAt", start.at().toString());
-                } else if (published.event() instanceof Released end && !json.containsKey("scope")) {
-                    merge(runs, json, END_FIELDS)
-                            .put("endedAt", end.at().toString())
-                            .getMap()
-                            .putIfAbsent("startedAt", end.at().minus(end.held()).toString());
-                }
-            });
-        }
-        runs.values().stream().skip(1).forEach(earlier -> earlier.getMap().putIfAbsent("outcome", "abandoned"));
-        return new JsonArray(List.copyOf(runs.values()));
+        List<PublishedEvent> ofThisJob = events.stream()
+                .filter(json -> !json.containsKey("scope"))
+                .flatMap(json -> EventReader.read(json).stream())
+                .toList();
+        List<JsonObject> runs =
+                RunHistory.of(ofThisJob).stream().map(RunSummaries::summary).toList();
+        runs.stream().skip(1).forEach(earlier -> earlier.getMap().putIfAbsent("outcome", "abandoned"));
+        return new JsonArray(runs);
     }
 
-    private static JsonObject merge(Map<Object, JsonObject> runs, JsonObject event, List<String> fields) {
-        JsonObject run = runs.computeIfAbsent(event.getValue("runId"), id -> new JsonObject());
+    private static JsonObject summary(RunHistory.RecordedRun run) {
+        JsonObject summary = new JsonObject();
+        run.end().ifPresent(end -> {
+            copy(run.latest(), END_FIELDS, summary);
+            summary.put("endedAt", end.at().toString());
+        });
+        run.start().ifPresent(start -> copy(start, START_FIELDS, summary));
+        return summary.put("startedAt", run.startedAt().toString());
+    }
+
+    private static void copy(PublishedEvent event, List<String> fields, JsonObject summary) {
         for (String field : fields) {
-            if (event.getValue(field) != null) {
-                run.getMap().putIfAbsent(field, event.getValue(field));
+            if (event.json().getValue(field) != null) {
+                summary.getMap().putIfAbsent(field, event.json().getValue(field));
             }
         }
-        return run;
     }
 }

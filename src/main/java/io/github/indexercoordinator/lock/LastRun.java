@@ -1,5 +1,12 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
 /**
  * The run with the largest fence ever given. Immutable.
  *
@@ -29,6 +36,28 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
             return token.compareTo(other.token) > 0 ? this : other;
         }
         return info.endedAt() >= other.info.endedAt() ? this : other;
+    }
+
+    /**
+     * The event of this run's start.
+     *
+     * @param locks that it holds, the job's own first
+     */
+    public CoordinatorEvent.LockWon startEvent(Instant at, Duration ttl, List<String> locks, List<String> stores) {
+        Optional<CoordinatorEvent.Previous> previous = present(info.previousRun())
+                .map(id -> new CoordinatorEvent.Previous(id, present(info.previousNode()), info.attempt()));
+        String reason = info.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return new CoordinatorEvent.LockWon(locks.get(0), at, identity(locks, stores), reason, ttl, previous);
+    }
+
+    /** The fields that every event of this run has. */
+    public CoordinatorEvent.Run identity(List<String> locks, List<String> stores) {
+        return new CoordinatorEvent.Run(
+                OwnerToken.runId(token), token, fence, present(info.trigger()), info.source(), locks, stores);
+    }
+
+    private static Optional<String> present(String text) {
+        return Optional.of(text).filter(some -> !some.isEmpty());
     }
 
     /** This run with its end; its node lives. */

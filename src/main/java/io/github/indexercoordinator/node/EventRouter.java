@@ -11,12 +11,11 @@ import io.github.indexercoordinator.event.LogPublisher;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.RunKind;
-import io.github.indexercoordinator.event.redis.LiveOutputs;
-import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.event.redis.RedisPublisher;
 import io.github.indexercoordinator.event.redis.RereadNotice;
 import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
+import io.github.indexercoordinator.history.redis.RedisOutputs;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.metrics.RunTraces;
@@ -47,7 +46,6 @@ final class EventRouter implements EventPublisher {
     private final NodeHistory history;
     private final Subscribers subscribers;
     private final EventPublisher destinations;
-    private final List<LiveOutputs> outputRelays;
 
     /** The parts of a node that react to events. */
     record Subscribers(
@@ -71,9 +69,7 @@ final class EventRouter implements EventPublisher {
         this.history = history;
         this.subscribers = subscribers;
         destinations = new FanOutPublisher(destinations(json, redis));
-        outputRelays = redis.all().stream()
-                .map(link -> new LiveOutputs(link::send, redis.eventNames()))
-                .toList();
+
         var unused = history.recent().follow(this::forwardToEmbedder);
     }
 
@@ -83,6 +79,7 @@ final class EventRouter implements EventPublisher {
         all.add(new LogPublisher(json));
         all.add((event, announced) -> vertx.eventBus().publish("indexer.events", json.write(event)));
         all.add(history.recent());
+        history.recorder().ifPresent(all::add);
         all.add((event, announced) -> subscribers.followUps().onEvent(event));
         all.add(subscribers.metrics());
         all.add(subscribers.traces());
@@ -111,7 +108,7 @@ final class EventRouter implements EventPublisher {
 
     /** Takes a message from the event channels. Any Redis client can send one, so it may be malformed or forged. */
     void received(JsonObject message) {
-        outputRelays.forEach(relay -> relay.heard(message, history.outputs()::after));
+        history.responder().received(message);
         if (RereadNotice.isIn(message)) {
             subscribers.ledgers().cache().invalidateAll();
             IndexerVerticle.ledgersChanged(vertx.eventBus());

@@ -76,15 +76,16 @@ final class HttpApi {
                         new SilenceRoutes(new Silences(node.stores.records()), node.fleet.monitor()),
                         new LockRoutes(jobs, locks, revoker, node.events),
                         new CancelRoutes(jobs, new Canceller(locks, revoker), node.events),
-                        new HistoryRoutes(history.events(), wallClock),
+                        new HistoryRoutes(history.fleet(), wallClock),
                         new ContentionRoutes(
                                 vertx,
                                 jobs,
                                 since -> history.contention(live.jobs().keySet(), since),
                                 wallClock),
+                        
                         new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),
                         new EventRoutes(vertx, configuration.node(), history.recent(), history.journal()),
-                        new RunRoutes(history::output),
+                        new RunRoutes(history.fleet()),
                         new OpenApiRoutes(Version.current()),
                         new HealthRoutes(node.readiness)));
     }

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.StoreHealth;
+import io.github.indexercoordinator.metrics.LastSuccesses;
 import io.github.indexercoordinator.metrics.NodeMetrics;
 import io.github.indexercoordinator.metrics.RunTraces;
 import io.github.indexercoordinator.notify.FailedRuns;
@@ -24,8 +25,10 @@ import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.Deployable;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,12 +37,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Constructs the parts of a node and connects them to each other. {@link NodeVerticle} starts and stops them. Only the
  * store connections are active before that.
  */
 final class Node implements StoreHealth.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
 
     final EventJson json;
@@ -64,7 +70,7 @@ final class Node implements StoreHealth.Listener {
     private final Promise<Void> constructed = Promise.promise();
 
     /** @param jobs available once the node starts */
-    Node(Vertx vertx, LiveConfiguration live, HostResources host, Supplier<JobRegistry> jobs) {
+    Node(Vertx vertx, LiveConfiguration live, HostResources host, Supplier<JobRegistry> jobs,  Optional<Path> stateDirectory) {
         this.live = live;
         this.host = host;
         Configuration configuration = live.current();
@@ -73,7 +79,7 @@ final class Node implements StoreHealth.Listener {
         stores = StoreConnections.ofNode(vertx, configuration, host.clock(), new StoreHealth(host.wallClock(), this));
         servers = new Servers(vertx, configuration, stores);
         socket = configuration.door().map(settings -> new LocalSocket(live, settings, host, servers));
-        history = new NodeHistory(live, servers.storedHistory(), json, host);
+        history = new NodeHistory(vertx, live, stores, json, host, stateDirectory);
 
         metrics = new NodeMetrics(host.metrics(), heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
@@ -85,7 +91,7 @@ final class Node implements StoreHealth.Listener {
                 new ServerDetails(configuration, servers),
                 job -> jobs.get().lastKnownLock(job),
                 magento::backlog,
-                run -> history.output(Optional.empty(), run, 0),
+                run -> Future.succeededFuture(history.outputs().after(run, 0)),
                 live.redactor());
         for (LockStores.Member store : stores.locks().members()) {
             metrics.showStore(store.name(), () -> !stores.health().silent(store.name()));
@@ -166,7 +172,11 @@ final class Node implements StoreHealth.Listener {
 
     /** Reads each job's last success into the metrics, in the background. */
     void readPastSuccesses() {
-        new PastSuccesses(metrics.successes(), history.events(), stores.ledgers()).read();
+        LastSuccesses successes = metrics.successes();
+        history.fleet()
+                .findLastSuccesses(successes.unknown(), event -> successes.heard(event.json()))
+                .onFailure(
+                        cause -> LOG.debug("could not read the times of the last successes: {}", cause.getMessage()));
     }
 
     @Override

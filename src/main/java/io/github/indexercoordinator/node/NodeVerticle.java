@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.internal.VertxInternal;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,6 +59,7 @@ public final class NodeVerticle extends VerticleBase {
     private @Nullable Node parts;
     private volatile @Nullable JobRegistry registry;
     private volatile int httpPort;
+    private volatile Optional<Path> stateDirectory = Optional.empty();
 
     /**
      * Creates a node that starts when it is deployed, and keeps the jobs of this configuration.
@@ -87,6 +89,14 @@ public final class NodeVerticle extends VerticleBase {
         this.configuration = new LiveConfiguration(configuration);
         this.host = host;
         this.httpToken = httpToken;
+    }
+
+    /**
+     * Makes the node store its runs and their output in this directory, within the {@code output} settings. Without
+     * this call, it keeps them only in memory. Call it before the deployment.
+     */
+    public void storeRunsIn(Path directory) {
+        stateDirectory = Optional.of(directory);
     }
 
     /** The active configuration, which a {@link Reloader} replaces. */
@@ -119,7 +129,7 @@ public final class NodeVerticle extends VerticleBase {
      */
     @Override
     public Future<?> start() {
-        Node node = new Node(vertx, configuration, host, () -> Objects.requireNonNull(registry));
+        Node node = new Node(vertx, configuration, host, () -> Objects.requireNonNull(registry), stateDirectory);
         parts = node;
         stopping = null;
         warnAboutMissingStores();
@@ -141,6 +151,7 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(checked -> deploy(node.fleet.monitor(), FleetSide.deployment(), reporters))
                 .onSuccess(deployed -> {
                     httpPort = http.port();
+                    node.history.start();
                     node.readPastSuccesses();
                     warnAboutTimeZones();
                 })
@@ -228,6 +239,7 @@ public final class NodeVerticle extends VerticleBase {
                 .andThen(idle -> node.readiness.enter(NodePhase.STOPPING))
                 .eventually(() -> undeployAll(sources))
                 .eventually(jobs::stop)
+                .eventually(() -> node.history.close(context))
                 .eventually(() -> undeployAll(reporters))
                 .eventually(() -> withSocket(node, LocalSocket::close))
                 .andThen(closed -> node.magento.stop())

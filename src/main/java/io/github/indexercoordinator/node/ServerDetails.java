@@ -1,10 +1,11 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.event.OutputPart;
-import io.github.indexercoordinator.event.redis.RedisHistory;
-import io.github.indexercoordinator.event.redis.RedisOutputs;
 import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.OutputPart;
+import io.github.indexercoordinator.history.SkipCount;
+import io.github.indexercoordinator.history.redis.RedisOutputs;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.github.indexercoordinator.status.JobOutputs;
@@ -37,12 +38,12 @@ public record ServerDetails(Configuration configuration, Servers servers) implem
                 .orElseGet(() -> Future.succeededFuture(Optional.empty()));
     }
 
-    private static Future<Map<String, Long>> skips(RedisHistory history, Instant now) {
+    private static Future<Map<String, Long>> skips(History history, Instant now) {
         return history.skipCounts(now.minus(HOURS_BEFORE), now)
                 .map(counts -> counts.stream()
                         .collect(Collectors.groupingBy(
-                                RedisHistory.SkipCount::indexer,
-                                Collectors.summingLong(RedisHistory.SkipCount::count))));
+                                SkipCount::indexer,
+                                Collectors.summingLong(SkipCount::count))));
     }
 
     @Override

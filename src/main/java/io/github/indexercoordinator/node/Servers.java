@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.contention.ContentionReading;
-import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.redis.EventNames;
-import io.github.indexercoordinator.event.redis.RedisHistory;
-import io.github.indexercoordinator.event.redis.RedisOutputs;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.OutputPart;
+import io.github.indexercoordinator.history.RunReference;
+import io.github.indexercoordinator.history.redis.RedisOutputs;
 import io.github.indexercoordinator.link.DatabaseSessions;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -17,6 +17,7 @@ import io.github.indexercoordinator.magento.watch.Backlogs;
 import io.github.indexercoordinator.magento.watch.ShopFault;
 import io.github.indexercoordinator.magento.watch.ShopQueries;
 import io.github.indexercoordinator.records.SharedRecords;
+import io.github.indexercoordinator.store.Histories;
 import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.time.BootClock;
@@ -24,7 +25,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,14 +33,16 @@ import java.util.Optional;
  * logic of its own, and keeps its methods because {@link HostResources.StatusPage} exposes it. Thread-safe.
  */
 public final class Servers {
+    /** A status page must not wait long for a node that is down. */
+    private static final Duration STATUS_PATIENCE = Duration.ofSeconds(2);
+
     private final StoreConnections stores;
-    private final StoredHistory history;
+    private final Histories histories;
     private final ShopQueries shop;
 
     Servers(Vertx vertx, Configuration configuration, StoreConnections stores) {
         this.stores = stores;
-        history =
-                new StoredHistory(vertx, stores.redis(), configuration.history().maxLength());
+        histories = new Histories(vertx, configuration, stores);
         shop = new ShopQueries(vertx, configuration, stores.operations());
     }
 
@@ -68,9 +70,7 @@ public final class Servers {
         return stores;
     }
 
-    StoredHistory storedHistory() {
-        return history;
-    }
+    
 
     public ShopQueries shopQueries() {
         return shop;
@@ -140,23 +140,27 @@ public final class Servers {
     }
 
     /** The fleet's events. Empty without Redis. */
-    public Optional<RedisHistory> history() {
-        return history.events();
+    public Optional<FleetHistory> history() {
+        return histories.inRedis(STATUS_PATIENCE);
+    }
+
+    /** The history from the stores and these other sources. */
+    public FleetHistory history(FleetHistory.Local local) {
+        return histories.fleet(() -> histories.configuration().indexers().keySet(), local);
     }
 
     /** The last lines of failed runs. Empty without Redis. */
     public Optional<RedisOutputs> outputs() {
-        return history.failureOutputs();
+        return redis().map(link -> new RedisOutputs(link::send, stores.redis().eventNames()));
     }
 
     /** A run's output after this line. Empty without Redis, or if no node has it. */
     public Future<Optional<OutputPart>> output(String indexer, String runId, long after) {
-        return history.output(indexer, runId, after);
-    }
-
-    /** Analyzes which of these jobs have waited for each other. Empty without Redis. */
-    public Optional<ContentionReading> contention(Collection<String> indexers) {
-        return history.contention(indexers);
+        return history()
+                .map(fleet -> fleet.tail(RunReference.of(indexer, runId), after)
+                        .map(Optional::of)
+                        .otherwise(Optional.empty()))
+                .orElseGet(() -> Future.succeededFuture(Optional.empty()));
     }
 
     /** Counts the pending changes of Magento's views. Empty without Magento's database. */

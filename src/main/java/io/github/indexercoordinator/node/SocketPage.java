@@ -2,7 +2,7 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Redactor;
-import io.github.indexercoordinator.event.OutputPart;
+import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.status.JobOutputs;
 import io.github.indexercoordinator.status.NodeStatus;
 import io.github.indexercoordinator.status.StatusReport;

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.NativeText;
+import io.github.indexercoordinator.history.OutputTail;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
@@ -291,6 +292,7 @@ final class Run implements Lease.Listener {
     }
 
     private void release() {
+        resources.outputs().close(start.id());
         RunOutcome outcome = outcome();
         CoordinatorEvent.Released result = events.released(
                 run(),
@@ -367,10 +369,12 @@ final class Run implements Lease.Listener {
         String masked = resources.mask().apply(line);
         keep(masked);
         plan.heard(line);
-        LOG.atInfo()
-                .addKeyValue("indexer", settings.id())
-                .addKeyValue("run", start.id())
-                .log(masked);
+        if (resources.outputs().logged()) {
+            LOG.atInfo()
+                    .addKeyValue("indexer", settings.id())
+                    .addKeyValue("run", start.id())
+                    .log(masked);
+        }
     }
 
     private void keep(String line) {

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
-import io.github.indexercoordinator.event.CoordinatorEvent.Previous;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.RunOutcome;
@@ -11,8 +10,6 @@ import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockTerms;
-import io.github.indexercoordinator.lock.OwnerToken;
-import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,11 +42,7 @@ public final class RunEvents implements LockTerms.Announcer {
      * @param stores that hold the lock, by name
      */
     public CoordinatorEvent begun(LastRun run, List<String> stores) {
-        RunInfo info = run.info();
-        Optional<Previous> previous = info.previousRun().isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Previous(info.previousRun(), present(info.previousNode()), info.attempt()));
-        return new CoordinatorEvent.LockWon(indexer, now(), identity(run, stores), label(info.reason()), ttl, previous);
+        return run.startEvent(now(), ttl, locks, stores);
     }
 
     /**
@@ -70,7 +63,7 @@ public final class RunEvents implements LockTerms.Announcer {
         return new CoordinatorEvent.Released(
                 indexer,
                 now(),
-                identity(run, stores),
+                run.identity(locks, stores),
                 outcome.label(),
                 outcome == RunOutcome.FAILED ? result.flatMap(RunResult::detail) : Optional.empty(),
                 result.map(RunResult::repaired).orElse(List.of()),
@@ -84,11 +77,11 @@ public final class RunEvents implements LockTerms.Announcer {
     }
 
     CoordinatorEvent renewed(LastRun run, List<String> stores, Duration left) {
-        return new CoordinatorEvent.Heartbeat(indexer, now(), identity(run, stores), left);
+        return new CoordinatorEvent.Heartbeat(indexer, now(), run.identity(locks, stores), left);
     }
 
     CoordinatorEvent lost(LastRun run, List<String> stores, Lease.Loss how) {
-        return new CoordinatorEvent.LockLost(indexer, now(), identity(run, stores), label(how));
+        return new CoordinatorEvent.LockLost(indexer, now(), run.identity(locks, stores), label(how));
     }
 
     CoordinatorEvent skipped(Trigger trigger, SkipReason reason, Optional<Holder> holder) {
@@ -147,22 +140,6 @@ public final class RunEvents implements LockTerms.Announcer {
     private Announcement announcement(LastRun run, CoordinatorEvent event, boolean mends) {
         return new Announcement(
                 run.token(), indexer, event.event(), json.write(event).encode(), mends);
-    }
-
-    private CoordinatorEvent.Run identity(LastRun run, List<String> stores) {
-        RunInfo info = run.info();
-        return new CoordinatorEvent.Run(
-                OwnerToken.runId(run.token()),
-                run.token(),
-                run.fence(),
-                present(info.trigger()),
-                info.source(),
-                locks,
-                stores);
-    }
-
-    private static Optional<String> present(String text) {
-        return Optional.of(text).filter(some -> !some.isEmpty());
     }
 
     private static String label(Enum<?> value) {

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.run;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.history.RunOutputs;
 import io.github.indexercoordinator.link.DatabaseSessions;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.time.BootClock;

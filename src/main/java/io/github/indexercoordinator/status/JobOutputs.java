@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.status;
 
-import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.history.OutputPart;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.github.indexercoordinator.status;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Redactor;
-import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.vertx.core.Context;

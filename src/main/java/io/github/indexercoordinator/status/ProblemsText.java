@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.status;
 
-import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.terminal.Terminal;
 import io.github.indexercoordinator.terminal.TextTable;
 import java.time.Duration;

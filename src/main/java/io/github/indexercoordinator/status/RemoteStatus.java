@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.status;
 
-import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.fleet.JsonFields;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.status;
 
-import io.github.indexercoordinator.event.OutputPart;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.JsonFields;
+import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.github.indexercoordinator.terminal.Terminal;

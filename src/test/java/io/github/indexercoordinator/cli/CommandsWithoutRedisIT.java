@@ -65,7 +65,8 @@ final class CommandsWithoutRedisIT {
             assertThat(runs.err()).contains("incomplete");
             Spoken logs = web1.type("logs price");
             assertThat(logs.out()).isEmpty();
-            assertThat(logs.err()).contains("The output is on web2");
+            assertThat(logs.err()).contains("it is on web2");
+            assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
 
             Files.createFile(go);
             eventually("the end of the run", () -> watch.out().contains("web2: price failed"));

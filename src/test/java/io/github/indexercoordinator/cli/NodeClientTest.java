@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Configuration.HttpSettings;
 import io.github.indexercoordinator.config.Secret;
-import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.NodeApiHistory;
 import io.github.indexercoordinator.http.HttpVerticle;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -67,8 +68,8 @@ class NodeClientTest {
                 .listen(0, "127.0.0.1")
                 .await(10, TimeUnit.SECONDS)
                 .actualPort();
-        client(vertx, port, Secret.NONE)
-                .history(new History.Query(Optional.of("app_lock:a&b#c+d%20"), Instant.EPOCH, 10, false))
+        new NodeApiHistory(client(vertx, port, Secret.NONE)::find)
+                .read(new History.Query(Optional.of("app_lock:a&b#c+d%20"), Instant.EPOCH, 10, false))
                 .await(20, TimeUnit.SECONDS);
         assertEquals(List.of("app_lock:a&b#c+d%20"), shown);
     }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** {@code runs} and {@code logs} on a real Redis with what nodes leave there. */
@@ -88,6 +91,46 @@ final class RunsIT extends OneRedis {
         assertEquals("", done("logs stock"));
         assertEquals(ExitCode.USAGE.value(), site.type("logs price --run zzzz").exitCode());
         assertEquals(ExitCode.USAGE.value(), site.type("logs nobody").exitCode());
+    }
+
+    @Test
+    void failedListsFailuresAndLostRunsOnly() throws Exception {
+        Instant now = Instant.now();
+        run("aaaa", now.minusSeconds(300), "timed-out", "");
+        append("indexer:history", event("lock-won", now.minusSeconds(200)).put("runId", "bbbb"));
+        run("cccc", now.minusSeconds(100), "succeeded", "");
+
+        assertThat(done("runs --failed")).contains("aaaa", "bbbb").doesNotContain("cccc");
+        assertThat(done("runs stock --failed")).startsWith("No failed runs");
+    }
+
+    @Test
+    void theOutputOfAnExecIsMissingWithItsReason() throws Exception {
+        append(
+                "indexer:history",
+                event("lock-won", Instant.now()).put("runId", "aaaa").put("source", "exec"));
+
+        for (String command : List.of("logs price", "logs price --run aaaa", "logs price --full --run aaaa")) {
+            Spoken logs = site.type(command);
+            assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
+            assertThat(logs.err()).contains("exec", "not captured");
+        }
+    }
+
+    @Test
+    void anEmptyOrStoppedFirstRedlockServerHidesNoRun() throws Exception {
+        run("aaaa", Instant.now().minusSeconds(60), "succeeded", "");
+        try (RedisProcess first = new RedisProcess().start();
+                RedisProcess third = new RedisProcess().start();
+                OperationsSite redlock = new OperationsSite(
+                        Files.createDirectory(directory.resolve("redlock")),
+                        "price: {}",
+                        "redis: { topology: redlock, uris: [%s, %s, %s] }"
+                                .formatted(first.uri(), site.redis.uri(), third.uri()))) {
+            assertThat(redlock.type("runs").out()).contains("aaaa");
+            first.kill();
+            assertThat(redlock.type("runs").out()).contains("aaaa");
+        }
     }
 
     @Test

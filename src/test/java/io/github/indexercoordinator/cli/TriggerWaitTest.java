@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.cli.ObservedRun.Stage;
 import io.github.indexercoordinator.event.EventReader;
-import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.event.LiveEvent;
+import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +38,12 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     @Override
     public Future<History.Page> history(TriggerState of) {
-        return Future.succeededFuture(new History.Page(true, history));
+        return Future.succeededFuture(new History.Page(
+                history.stream().map(LiveEvent::atItsOwnTime).toList(),
+                Optional.empty(),
+                Instant.EPOCH,
+                Optional.of(Instant.EPOCH),
+                Optional.empty()));
     }
 
     @Override
@@ -191,7 +198,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
         history.add(released(FENCE + 9, "failed").put("triggerId", "later"));
         wait.published(1);
         receive(skipped("duplicate"));
-        assertThat(code()).isEqualTo(ExitCode.DONE);
+        assertThat(code()).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(wait.verdict().result().message()).contains("unknown");
     }
 

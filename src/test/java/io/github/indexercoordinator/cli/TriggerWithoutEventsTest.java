@@ -2,7 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.indexercoordinator.event.History;
+import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
@@ -10,6 +10,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,8 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
 
     @Override
     public Future<History.Page> history(TriggerState state) {
-        return Future.succeededFuture(new History.Page(false, List.of()));
+        return Future.succeededFuture(
+                new History.Page(List.of(), Optional.empty(), Instant.EPOCH, Optional.empty(), Optional.empty()));
     }
 
     @Override

@@ -70,6 +70,9 @@ final class OpenApiIT {
                     node.get("/api/indexers/failed").getJsonObject("lastRun").getString("runId");
             check(node, "GET", "/api/runs/" + run + "/output");
             check(node, "GET", "/api/runs/" + run + "/output?after=0");
+            check(node, "GET", "/api/runs/" + run + "?indexer=failed");
+            check(node, "GET", "/api/runs/" + run + "/full-output?indexer=failed");
+            check(node, "GET", "/api/runs/" + run + "/full-output?indexer=failed&offset=-1");
             checkRoutes(node);
             checkEvents(node);
 

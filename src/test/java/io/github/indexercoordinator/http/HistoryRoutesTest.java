@@ -8,8 +8,10 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventJson;
-import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.SampleEvents;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.LedgerHistory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -91,7 +93,7 @@ class HistoryRoutesTest {
     @Test
     void whileTheStoreIsSilentTheNodeTellsWhatItRemembers() throws IOException {
         History silent = query -> Future.failedFuture("redis is silent");
-        node.history = silent.orElse(History.of(node.recent));
+        node.history = new FleetHistory(List.of(silent), Optional.empty(), LedgerHistory.NONE, node.memory);
         node.recent.publish(SampleEvents.won(), true);
         node.recent.publish(SampleEvents.skipped(), false);
         node.recent.publish(SampleEvents.released(), true);
@@ -123,7 +125,7 @@ class HistoryRoutesTest {
         RawHttp.Answer answer = output("Authorization: Bearer " + TestNode.TOKEN);
 
         assertEquals(404, answer.status());
-        assertTrue(answer.body().contains("for 7 days if the run failed"), answer.body());
+        assertTrue(answer.body().contains("no reachable node knows this run"), answer.body());
     }
 
     @Test
@@ -166,6 +168,6 @@ class HistoryRoutesTest {
 
     private Future<History.Page> ask(History.Query query) {
         asked.add(query);
-        return Future.succeededFuture(new History.Page(true, List.of()));
+        return Future.succeededFuture(History.Page.of(query, List.of(), Optional.of(Instant.EPOCH)));
     }
 }

@@ -15,15 +15,17 @@ import io.github.indexercoordinator.contention.Contention;
 import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
-import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.RecentEvents;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.MemoryHistory;
+import io.github.indexercoordinator.history.RunOutputs;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.run.Canceller;
 import io.github.indexercoordinator.run.NodePhase;
 import io.github.indexercoordinator.run.Revoker;
-import io.github.indexercoordinator.run.RunOutputs;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.testing.SilenceableStore;
@@ -63,7 +65,9 @@ final class TestNode implements Readiness {
     volatile boolean stopping;
     final RecentEvents recent = new RecentEvents(new EventJson("web1"), InstantSource.system());
     final RunOutputs outputs = new RunOutputs(() -> Duration.ZERO);
-    volatile History history = History.of(recent);
+    final FleetHistory.Local memory = new FleetHistory.Local(
+            Optional.of("web1"), new MemoryHistory("web1", recent, outputs), "its memory", Optional.empty());
+    volatile History history = FleetHistory.of(memory);
 
     private final Vertx vertx;
     private String deployment = "";
@@ -121,12 +125,12 @@ final class TestNode implements Readiness {
                 new HistoryRoutes(query -> history.read(query), () -> NOW),
                 new ContentionRoutes(vertx, indexers, this::remembered, () -> NOW),
                 new EventRoutes(vertx, "web1", recent, Optional.empty()),
-                new RunRoutes((indexer, runId, after) -> Future.succeededFuture(outputs.after(runId, after))),
+                new RunRoutes(FleetHistory.of(memory)),
                 new HealthRoutes(this));
     }
 
     private Future<Contention> remembered(Instant since) {
-        return ContentionReading.remembered(List.of("stock", "price"), recent, since, NOW, "no Redis");
+        return new ContentionReading(List.of("stock", "price"), FleetHistory.of(memory), () -> NOW).read(since);
     }
 
     private OverviewRoutes overview() {

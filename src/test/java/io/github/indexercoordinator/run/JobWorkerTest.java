@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.history.RunOutputs;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;

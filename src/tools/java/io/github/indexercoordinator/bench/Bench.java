@@ -19,6 +19,7 @@ public final class Bench {
             "door",
             "cli",
             "dashboard",
+            "history",
             "notify",
             "package");
 
@@ -63,6 +64,7 @@ public final class Bench {
             case "door" -> new DoorPart();
             case "cli" -> new CliPart();
             case "dashboard" -> new DashboardPart();
+            case "history" -> new HistoryPart();
             case "notify" -> new NotifyPart();
             case "package" -> new PackagePart();
             default -> new ManyPart();

@@ -35,6 +35,10 @@ public final class CoordinatorProcess implements AutoCloseable {
                 "io.github.indexercoordinator.Main"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment()
+                .put(
+                        "XDG_STATE_HOME",
+                        directory.toAbsolutePath().resolve("state").toString());
         setup.accept(builder);
         process = builder.directory(directory.toFile())
                 .redirectOutput(out.toFile())

@@ -61,6 +61,8 @@ public final class NodeProcess {
                 file.toString(),
                 "run");
         builder.environment().keySet().removeIf(variable -> variable.startsWith("COORDINATOR_"));
+        builder.environment()
+                .put("XDG_STATE_HOME", folder.toAbsolutePath().resolve("state").toString());
         File output = log.toFile();
         return builder.directory(folder.toFile())
                 .redirectErrorStream(true)

@@ -36,12 +36,17 @@ public record EventNames(String channelPrefix, String stream) {
     }
 
     /** What the failed runs of an indexer have printed. */
-    String outputs(String indexer) {
+    public String outputs(String indexer) {
         return stream + ":outputs:" + indexer;
     }
 
-    /** Where a node answers what a run has printed. */
-    String answer(String question) {
+    /** The channel for requests to nodes. Subscribers know to ignore its messages, which are no events. */
+    public String requests() {
+        return channelPrefix + ":output";
+    }
+
+    /** Where a node writes its response to a request. */
+    public String answer(String question) {
         return stream + ":answers:" + question;
     }
 

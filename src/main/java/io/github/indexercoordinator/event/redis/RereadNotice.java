@@ -13,10 +13,9 @@ public final class RereadNotice {
 
     private RereadNotice() {}
 
-    /** It uses the channel of {@link LiveOutputs}, which subscribers already know to ignore. */
     public static Request publish(EventNames names) {
         return Request.cmd(Command.PUBLISH)
-                .arg(names.channelPrefix() + ":" + LiveOutputs.QUESTION)
+                .arg(names.requests())
                 .arg(JsonObject.of(FIELD, true).encode());
     }
 

@@ -3,18 +3,14 @@ package io.github.indexercoordinator.fleet.monitor;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.ErrorLine;
-import io.github.indexercoordinator.event.EventReader;
-import io.github.indexercoordinator.event.History;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.SkipReason;
-import io.github.indexercoordinator.event.redis.RedisHistory;
 import io.github.indexercoordinator.fleet.FleetSources;
 import io.github.indexercoordinator.fleet.rules.MissedRunRule;
-import io.github.indexercoordinator.link.RedisLink;
+import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,11 +31,10 @@ record HistoryDigest(Map<String, RunStats> runs, Map<String, Instant> missed) {
 
     /** Never fails. */
     static Future<HistoryDigest> read(FleetSources sources, Instant now) {
-        Optional<RedisLink> redis = sources.anyRedis();
-        if (redis.isEmpty()) {
+        if (sources.anyRedis().isEmpty()) {
             return Future.succeededFuture(NONE);
         }
-        History history = new RedisHistory(redis.get()::send, sources.names());
+        History history = sources.history();
         Instant since = now.minus(MissedRunRule.SHOWN_FOR);
         Future<History.Page> runs =
                 history.read(new History.Query(Optional.empty(), since, Limits.HISTORY_EVENTS, false));
@@ -51,10 +46,9 @@ record HistoryDigest(Map<String, RunStats> runs, Map<String, Instant> missed) {
     }
 
     private static List<PublishedEvent> oldestFirst(History.Page page) {
-        List<JsonObject> events = new ArrayList<>(page.events());
+        List<PublishedEvent> events = new ArrayList<>(page.published());
         Collections.reverse(events);
         return events.stream()
-                .flatMap(json -> EventReader.read(json).stream())
                 .sorted(Comparator.comparing(published -> published.event().at()))
                 .toList();
     }

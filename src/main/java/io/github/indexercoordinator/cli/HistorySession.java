@@ -1,0 +1,80 @@
+package io.github.indexercoordinator.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.StateFolder;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.HistoryUnavailable;
+import io.github.indexercoordinator.history.NodeApiHistory;
+import io.github.indexercoordinator.history.disk.DiskHistory;
+import io.github.indexercoordinator.node.Servers;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A command's access to the history, from opening the connections to closing them. Used on its event loop. */
+final class HistorySession {
+    private HistorySession() {}
+
+    /** Fails with a {@link CommandFailure} if no source responds. */
+    static <T> Future<T> read(
+            Vertx vertx,
+            Configuration configuration,
+            HostParts host,
+            NodeTarget target,
+            Function<FleetHistory, Future<T>> reader) {
+        Servers servers = Servers.ofCommand(vertx, configuration, host.clock());
+        FleetHistory history = servers.history(sources(vertx, configuration, host, target));
+        return servers.up()
+                .transform(tried -> reader.apply(history))
+                .eventually(servers::close)
+                .recover(cause -> Future.failedFuture(
+                        cause instanceof HistoryUnavailable unavailable
+                                ? CommandFailure.after(unavailable.redisOutage(), requireNonNull(cause.getCause()))
+                                : cause));
+    }
+
+    private static FleetHistory.Local sources(
+            Vertx vertx, Configuration configuration, HostParts host, NodeTarget target) {
+        Path state = StateFolder.usual(host.environment(), Path.of(System.getProperty("user.home")));
+        Optional<History> disk = Optional.of(DiskHistory.directory(state, configuration))
+                .filter(Files::isReadable)
+                .map(root -> new DiskHistory(
+                        vertx,
+                        root,
+                        configuration.node(),
+                        configuration.output(),
+                        InstantSource.system(),
+                        Optional.empty()));
+        // Most commands never need the HTTP client, and creating it is slow.
+        AtomicReference<@Nullable NodeClient> client = new AtomicReference<>();
+        History node = new NodeApiHistory(path -> requireNonNull(client.updateAndGet(
+                        known -> known == null ? new NodeClient(vertx, target, configuration.fleet()) : known))
+                .find(path));
+        return new FleetHistory.Local(
+                Optional.empty(), node, "the recent events that the node at " + target.url() + " saw itself", disk);
+    }
+
+    /** Fails with a usage error unless the job is configured, or was removed while runs of it are still known. */
+    static Future<?> checkJob(FleetHistory history, Configuration configuration, String job) {
+        try {
+            return Future.succeededFuture(NamedIndexers.check(List.of(job), configuration));
+        } catch (CommandFailure unknown) {
+            return history.runs(new History.Query(Optional.of(job), Instant.EPOCH, 10, /* skips= */ false))
+                    .transform(records ->
+                            records.succeeded() && !records.result().runs().isEmpty()
+                                    ? Future.succeededFuture()
+                                    : Future.failedFuture(unknown));
+        }
+    }
+}

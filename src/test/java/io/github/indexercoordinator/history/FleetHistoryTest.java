@@ -1,0 +1,107 @@
+package io.github.indexercoordinator.history;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventId;
+import io.github.indexercoordinator.event.LiveEvent;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class FleetHistoryTest {
+    private static final Instant START = Instant.parse("2026-11-30T16:00:00Z");
+    private static final History.Query ALL = new History.Query(Optional.empty(), START, 100, /* skips= */ false);
+    private static final History DOWN = query -> Future.failedFuture("connection refused");
+    private static final SampleRun OLD = SampleRun.failed("price", 1, START);
+    private static final SampleRun NEW = SampleRun.succeeded("price", 2, START.plusSeconds(60));
+
+    /** A source that calls itself complete, and records each event this much later than it happened. */
+    private static History with(int delayMs, SampleRun... runs) {
+        List<LiveEvent> events = Stream.of(runs)
+                .<CoordinatorEvent>flatMap(run -> Stream.of(run.won(), run.released()))
+                .map(event -> new LiveEvent(
+                        new EventId(event.at().toEpochMilli() + delayMs, 0),
+                        SampleRun.JSON.write(event).put("ofALaterRelease", true)))
+                .toList();
+        return query -> Future.succeededFuture(History.Page.of(
+                query,
+                events.stream()
+                        .filter(event -> query.fits(event) && query.includes(event.id()))
+                        .toList(),
+                Optional.of(Instant.EPOCH)));
+    }
+
+    private static FleetHistory redlock(History... servers) {
+        return new FleetHistory(List.of(servers), Optional.empty(), LedgerHistory.NONE, FleetHistory.Local.NONE);
+    }
+
+    @Test
+    void aRedlockServerThatIsDownOrEmptyHidesNothing() {
+        for (History first : List.of(DOWN, with(0), with(0, NEW))) {
+            FleetHistory history = redlock(first, with(1, OLD, NEW), with(2, OLD, NEW));
+            History.Page page = answer(history.read(ALL));
+            List<LiveEvent> replayed = new ArrayList<>();
+
+            assertThat(page.events()).hasSize(4).allMatch(event -> event.json().containsKey("ofALaterRelease"));
+            assertThat(page.complete()).isTrue();
+            assertThat(answer(history.replay(START, replayed::add)).complete()).isTrue();
+            assertThat(replayed).hasSize(4);
+        }
+    }
+
+    @Test
+    void aMinorityOfRedlockServersIsNotComplete() {
+        assertThat(answer(redlock(with(0), DOWN, DOWN).read(ALL)).complete()).isFalse();
+    }
+
+    @Test
+    void pagesDoNotRepeatAnEventThatServersRecordedAtDifferentTimes() {
+        FleetHistory history = redlock(with(5, OLD, NEW), with(0, OLD, NEW), with(9, OLD, NEW));
+        History.Query three = new History.Query(Optional.empty(), START, 3, /* skips= */ false);
+
+        History.Page second = answer(
+                history.read(three.olderThan(answer(history.read(three)).next().orElseThrow())));
+
+        assertThat(second.events()).extracting(LiveEvent::identity).containsExactly("lock-won " + OLD.id());
+    }
+
+    @Test
+    void theDiskAddsWhatRedisHasLostAndProvesItIncomplete() {
+        FleetHistory.Local local =
+                new FleetHistory.Local(Optional.of("web1"), DOWN, "", Optional.of(with(0, OLD, NEW)));
+        FleetHistory history = new FleetHistory(List.of(with(3, NEW)), Optional.empty(), LedgerHistory.NONE, local);
+
+        History.Page page = answer(history.read(ALL));
+
+        assertThat(page.events()).hasSize(4);
+        assertThat(page.completeSince()).contains(OLD.released().at().plusMillis(1));
+    }
+
+    @Test
+    void withoutAnySourceTheErrorNamesBothCauses() {
+        assertThatThrownBy(() -> answer(redlock(DOWN).read(ALL)))
+                .isInstanceOf(HistoryUnavailable.class)
+                .hasMessage("Redis is unavailable: connection refused; no node was contacted");
+    }
+
+    @Test
+    void aFailureIsFoundBehindManyPagesOfSuccesses() {
+        SampleRun[] runs = IntStream.rangeClosed(1, 500)
+                .mapToObj(number ->
+                        number == 1 ? OLD : SampleRun.succeeded("price", number, START.plusSeconds(2L * number)))
+                .toArray(SampleRun[]::new);
+
+        RunRecords records = answer(redlock(with(0, runs)).failures(ALL));
+
+        assertThat(records.runs()).extracting(RunHistory.RecordedRun::id).containsExactly(OLD.id());
+        assertThat(records.page().next()).isEmpty();
+    }
+}

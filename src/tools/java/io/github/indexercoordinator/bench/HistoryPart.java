@@ -1,0 +1,227 @@
+package io.github.indexercoordinator.bench;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Configuration.OutputSettings;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.history.disk.DiskHistory;
+import io.github.indexercoordinator.history.disk.FreeSpace;
+import io.github.indexercoordinator.history.disk.RunRecorder;
+import io.github.indexercoordinator.testing.CommandScript;
+import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.testing.RespConnection;
+import io.github.indexercoordinator.testing.Site;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Measures a job with a large output, reading output from another node, and a long history. */
+final class HistoryPart implements Bench.Part {
+    private static final int JOBS = 15;
+    private static final int MINUTES = 7 * 24 * 60;
+    private static final int HEARTBEAT_MS = 1000;
+    private static final int TIMES = 5;
+    private static final String JOB = "job0";
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private volatile Instant simulatedTime = Instant.EPOCH;
+
+    @Override
+    public void measure(Site site, Report report) throws Exception {
+        String settings = settings(site);
+        site.startNodes(settings, "web1", "web2");
+        CommandScript script = new CommandScript(site.folder(), Files.createTempDirectory(site.folder(), "cache"));
+        call(script, "web1", "status");
+        Eventually.eventually(
+                "the class archive exists", () -> !script.archives().isEmpty());
+        call(script, "web1", "trigger", "--wait", JOB);
+        call(script, "web1", "trigger", "--wait", "nightly");
+        Map<String, Samples> empty = timeCommands(site, script, settings);
+
+        largeOutput(site, script, report);
+        remoteRead(script, report);
+
+        site.stopNodes();
+        fillWeek(site);
+        Map<String, Samples> week = timeCommands(site, script, settings);
+        empty.forEach((what, before) -> {
+            Samples after = requireNonNull(week.get(what));
+            boolean start = what.startsWith("Start");
+            report.row(
+                    what + ", with a week of one-minute runs of 15 jobs",
+                    after.spread("%.2f s") + "; with one run " + before.spread("%.2f s"),
+                    start ? "as fast (within 10%)" : "at most twice as long",
+                    after.median() <= before.median() * (start ? 1.1 : 2));
+        });
+    }
+
+    private static String settings(Site site) {
+        String jobs =
+                IntStream.range(0, JOBS).mapToObj(job -> "job" + job + ": {}").collect(Collectors.joining(", "));
+        return """
+                redis: { uris: ["%s"] }
+                lock: { ttl: 10s, heartbeat: %dms }
+                defaults: { command: [echo, done], directory: /, nodes: [web1] }
+                indexers: { %s, nightly: {},
+                  ten: { command: [sh, -c, 'seq -f %%099.0f 100000'] },
+                  hundred: { command: [sh, -c, 'seq -f %%099.0f 1000000; sleep 2'] } }
+                """.formatted(site.redis().uri(), HEARTBEAT_MS, jobs);
+    }
+
+    private Map<String, Samples> timeCommands(Site site, CommandScript script, String settings) throws Exception {
+        Map<String, Samples> times = new LinkedHashMap<>();
+        double[] starts = new double[TIMES];
+        for (int i = 0; i < TIMES; i++) {
+            site.stopNodes();
+            long begun = System.nanoTime();
+            site.startNodes(settings, "web1");
+            starts[i] = (System.nanoTime() - begun) / 1e9;
+        }
+        times.put("Start until ready", Samples.of(starts));
+        for (String command : List.of("runs " + JOB, "logs " + JOB, "runs nightly", "logs nightly")) {
+            times.put("`" + command + "`", time(() -> call(script, "web1", command.split(" ", -1))));
+        }
+        return times;
+    }
+
+    private void largeOutput(Site site, CommandScript script, Report report) throws Exception {
+        Beats beats = new Beats(HEARTBEAT_MS);
+        URI events = URI.create(
+                "http://127.0.0.1:" + site.node("web1").port() + "/api/events?heartbeats=true&indexer=hundred");
+        JsonObject end;
+        try (Stream<String> lines = http.send(
+                        HttpRequest.newBuilder(events).build(), HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            call(script, "web1", "trigger", "hundred");
+            end = lines.filter(line -> line.startsWith("data:"))
+                    .map(line -> new JsonObject(line.substring("data:".length())))
+                    .peek(beats::add)
+                    .filter(event -> event.getString("event").equals("released"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        report.row(
+                "A job prints 100 MB, with a heap of 128 MB",
+                "%s in %.1f s; %d of %d heartbeats late, by %d ms at most"
+                        .formatted(
+                                end.getString("outcome"),
+                                end.getLong("durationMs") / 1000.0,
+                                beats.late(),
+                                beats.count(),
+                                beats.latest()),
+                "none over 1 s late",
+                end.getString("outcome").equals("succeeded") && beats.count() > 0 && beats.late() == 0);
+    }
+
+    /** The configuration of web2 names a different directory, so the command has to use the relay. */
+    private static void remoteRead(CommandScript script, Report report) throws Exception {
+        call(script, "web1", "trigger", "--wait", "ten");
+        Samples times = time(() -> {
+            String output = call(script, "web2", "logs", "ten", "--full");
+            if (output.length() != 10_000_000) {
+                throw new IOException("read " + output.length() + " bytes instead of 10 MB");
+            }
+            return output;
+        });
+        report.row("`logs --full` of 10 MB on another node", times.spread("%.2f s"), "< 3 s", times.median() < 3);
+    }
+
+    /** Writes the runs with the node's own recorder, and leaves the newest events in Redis, as trimming would. */
+    private void fillWeek(Site site) throws Exception {
+        Path file = site.folder().resolve("web1.yaml");
+        Configuration configuration =
+                new ConfigurationLoader(Map.of(), site.folder(), List.of(), () -> "web1").load(file);
+        Path root = DiskHistory.directory(site.folder().resolve("state/indexer-coordinator"), configuration);
+        EventJson json = new EventJson("web1");
+        RunRecorder recorder =
+                new RunRecorder(root, OutputSettings.DEFAULT, json, () -> simulatedTime, FreeSpace.OF_FILE_SYSTEM);
+        Instant first = Instant.now().minus(Duration.ofMinutes(MINUTES));
+        int firstInRedis = MINUTES - configuration.history().maxLength() / (2 * JOBS) - 1;
+        try (RespConnection redis = new RespConnection(site.redis().port())) {
+            BenchNodes.ask(redis, "DEL", "indexer:history");
+            for (int minute = 0; minute < MINUTES; minute++) {
+                for (int job = 0; job < JOBS; job++) {
+                    simulatedTime = first.plusSeconds(60L * minute + 2L * job);
+                    for (CoordinatorEvent event : record(recorder, "job" + job, minute * JOBS + job)) {
+                        if (minute >= firstInRedis) {
+                            BenchNodes.ask(
+                                    redis,
+                                    "XADD",
+                                    "indexer:history",
+                                    event.at().toEpochMilli() + "-0",
+                                    "event",
+                                    json.write(event).encode());
+                        }
+                    }
+                }
+                recorder.flush().join();
+            }
+        }
+        recorder.close().toCompletableFuture().join();
+    }
+
+    private List<CoordinatorEvent> record(RunRecorder recorder, String job, int number) {
+        String id = "%016x".formatted(number);
+        Duration took = Duration.ofSeconds(1);
+        CoordinatorEvent.Run run = new CoordinatorEvent.Run(
+                id, "web1:1:" + id, number, Optional.of(id), "schedule", List.of(job), List.of("redis"));
+        CoordinatorEvent won = new CoordinatorEvent.LockWon(job, simulatedTime, run, "trigger", took, Optional.empty());
+        CoordinatorEvent released = new CoordinatorEvent.Released(
+                job,
+                simulatedTime.plus(took),
+                run,
+                "succeeded",
+                Optional.empty(),
+                List.of(),
+                Optional.of(0),
+                took,
+                took,
+                Optional.empty());
+        recorder.publish(won, false);
+        recorder.append(id, "done");
+        recorder.publish(released, false);
+        return List.of(won, released);
+    }
+
+    private static Samples time(Callable<String> command) throws Exception {
+        double[] seconds = new double[TIMES];
+        for (int i = 0; i < TIMES; i++) {
+            long begun = System.nanoTime();
+            if (command.call().isEmpty()) {
+                throw new IOException("the command printed nothing");
+            }
+            seconds[i] = (System.nanoTime() - begun) / 1e9;
+        }
+        return Samples.of(seconds);
+    }
+
+    @CanIgnoreReturnValue
+    private static String call(CommandScript script, String node, String... words) throws Exception {
+        CommandScript.Answer answer = script.call(
+                Stream.concat(Stream.of("-c", node + ".yaml"), Stream.of(words)).toArray(String[]::new));
+        if (answer.exitCode() != 0) {
+            throw new IOException(List.of(words) + " exited with " + answer.exitCode() + ": " + answer.err());
+        }
+        return answer.out();
+    }
+}
