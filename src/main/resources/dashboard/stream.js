@@ -20,6 +20,9 @@ export class EventStream {
     this.heardAt = 0;
     token.onChange(() => this.retry());
     addEventListener("online", () => this.retry());
+    // A page in the back/forward cache would keep its connection, and a browser opens only six to a host.
+    addEventListener("pagehide", () => this.#cut());
+    addEventListener("pageshow", (event) => event.persisted && this.retry());
   }
 
   /** Begins anew, at once. */
