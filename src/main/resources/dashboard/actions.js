@@ -68,7 +68,10 @@ export class Actions {
       () => this.#do(() => ask.release(id, now.checked), id, (answer) => released(id, answer)), { style: "danger" });
   }
 
-  /** Asks for the token, until it is the right one; then does what was refused without it. */
+  /**
+   * Asks for the token, until it is the right one; then does what was refused without it.
+   * @param {(() => unknown) | null} [then]
+   */
   askToken(then = null, wrong = false) {
     const input = el("input", { type: "password", autocomplete: "off", spellcheck: "false", "aria-invalid": wrong });
     input.value = token.get();

@@ -29,6 +29,8 @@ export const status = () => api("/api/status");
 export const locks = () => api("/api/locks");
 export const contention = (id) => api(`/api/contention?${query({ indexer: id })}`);
 export const output = (run) => api(`/api/runs/${encodeURIComponent(run.runId)}/output?${query({ indexer: run.indexer, after: 0 })}`);
+export const fullOutput = (run, offset) => api(`/api/runs/${encodeURIComponent(run.runId)}/full-output?${query({ indexer: run.indexer, offset })}`);
+export const run = (id, runId) => api(`/api/runs/${encodeURIComponent(runId)}?${query({ indexer: id })}`);
 /** Whether the node takes the token for its own: it asks everybody else for one. */
 export const trusted = async () => !(await token.fetch("/api/locks", { cache: "no-store" })).headers.has("WWW-Authenticate");
 export const trigger = (id) => api(`/api/triggers/${encodeURIComponent(id)}`, { method: "POST" });
@@ -46,9 +48,13 @@ export const silence = (subject, length, reason) => api(`/api/silences/${encodeU
 export const endSilence = (subject) => api(`/api/silences/${encodeURIComponent(subject)}`, { method: "DELETE" });
 export const release = (id, now) => api(`/api/locks/${encodeURIComponent(id)}?${query({ now })}`, { method: "DELETE" });
 
-/** Events of a stretch of time, the newest first; page by page, at most so many pages. */
+/**
+ * The events of a period, newest first. `truncated` is set if there are more than `pages` pages.
+ * @param {{indexer?: string, since?: string, until?: string, limit?: number, skips?: boolean, pages?: number}} request
+ * @returns {Promise<{complete: boolean, truncated: boolean, events: any[]}>}
+ */
 export async function history({ indexer: id, since, until, limit = 1000, skips = false, pages = 1 }) {
-  const all = { complete: true, events: [] };
+  const all = { complete: true, truncated: false, events: [] };
   let before = until;
   for (let page = 0; page < pages; page++) {
     const answer = await api(`/api/history?${query({ indexer: id, since, until: before, limit, skips })}`);
@@ -57,6 +63,5 @@ export async function history({ indexer: id, since, until, limit = 1000, skips =
     if (!answer.next) return all;
     before = answer.next;
   }
-  all.complete = false;
-  return all;
+  return { ...all, complete: false, truncated: true };
 }

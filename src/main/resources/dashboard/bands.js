@@ -1,5 +1,7 @@
 /* Draws the bars of runs, what was taken over, and when a store was down. */
 import { colour } from "./dom.js";
+import { GAP, isUnsuccessful } from "./lanes.js";
+import { runName } from "./scope.js";
 import { kind, mysqlOnly } from "./words.js";
 
 /** Draws into the plot's canvas, with a line for now and one for the moment `looked` at, if any; gives the boxes of the bars, in its pixels. */
@@ -15,7 +17,12 @@ export function drawBands(plot, bands, model, [from, to], chosen, looked) {
   ctx.rect(plot.bbox.left, plot.bbox.top, plot.bbox.width, plot.bbox.height);
   ctx.clip();
   drawOutages(ctx, plot, model, bands, X, Y, inks, now);
-  const boxes = bands.flatMap((band) => [drawRule(ctx, plot, band, Y, inks), ...band.runs.map((run) => drawRun(ctx, band, run, X, Y, inks, now, run === chosen))]).filter(Boolean);
+  const boxes = bands.flatMap((band) => {
+    drawRule(ctx, plot, band, Y, inks);
+    // Unsuccessful runs come last, so that the runs of a frequent job do not cover them.
+    const runs = [...band.runs.filter((run) => !isUnsuccessful(run)), ...band.unsuccessful];
+    return runs.map((run) => drawRun(ctx, band, run, X, Y, inks, now, run === chosen));
+  });
   drawTakeovers(ctx, boxes, inks);
   if (model.now() < to) drawMoment(ctx, plot, X(model.now()), "now", inks.text);
   if (looked !== null && looked >= from && looked <= to) drawMoment(ctx, plot, X(looked), "selected time", inks.running);
@@ -36,24 +43,36 @@ function drawMoment(ctx, plot, x, words, ink) {
 
 function drawRule(ctx, plot, band, Y, inks) {
   ctx.fillStyle = inks.line;
-  const y = Y(band.top + band.rows + 0.35);
+  const y = Y(band.top + band.rows + GAP / 2);
   ctx.fillRect(plot.bbox.left, y, plot.bbox.width, devicePixelRatio);
-  return null;
 }
 
 function drawRun(ctx, band, run, X, Y, inks, now, chosen) {
   const x = X(run.start);
   const y = Y(band.top + run.lane) + 1;
   const box = { run, x, y, w: Math.max(3 * devicePixelRatio, X(run.end ?? now) - x), h: Math.max(3, Y(band.top + run.lane + 1) - y - 2) };
+  // A taller bar stands out without relying on color.
+  if (isUnsuccessful(run)) Object.assign(box, { y: box.y - 2 * devicePixelRatio, h: box.h + 4 * devicePixelRatio });
   ctx.fillStyle = inks[kind(run)];
   ctx.fillRect(box.x, box.y, box.w, box.h);
   if (mysqlOnly(run)) hatch(ctx, box, inks.surface);
+  else if (band.node) drawName(ctx, box, inks.surface);
   if (chosen) {
     ctx.strokeStyle = inks.text;
     ctx.lineWidth = 2 * devicePixelRatio;
     ctx.strokeRect(box.x, box.y, box.w, box.h);
   }
   return box;
+}
+
+/** In a node's band, a bar shows its job's name if that fits. */
+function drawName(ctx, box, ink) {
+  const padding = 3 * devicePixelRatio;
+  if (box.h < 10 * devicePixelRatio || box.w < 8 * padding) return;
+  ctx.font = `${10 * devicePixelRatio}px system-ui, sans-serif`;
+  if (ctx.measureText(runName(box.run)).width > box.w - 2 * padding) return;
+  Object.assign(ctx, { fillStyle: ink, textAlign: "left", textBaseline: "middle" });
+  ctx.fillText(runName(box.run), box.x + padding, box.y + box.h / 2);
 }
 
 function hatch(ctx, box, ink) {
@@ -99,12 +118,13 @@ function drawTakeovers(ctx, boxes, inks) {
 
 function drawOutages(ctx, plot, model, bands, X, Y, inks, now) {
   for (const outage of model.outages) {
-    const band = bands.find((each) => each.node === outage.node);
-    if (!band) continue;
+    // A job's band has runs of any node, so an outage covers all of them.
+    const affected = bands.filter((each) => !each.node || each.node === outage.node);
+    if (!affected.length) continue;
     const x = X(outage.from);
     const width = X(outage.to ?? now) - x;
     if (width <= 0) continue;
-    const [y1, y2] = [Y(band.top - 0.3), Y(band.top + band.rows + 0.3)];
+    const [y1, y2] = [Y(affected[0].top - GAP / 2), Y(affected.at(-1).top + affected.at(-1).rows + GAP / 2)];
     ctx.fillStyle = inks.down;
     ctx.fillRect(x, y1, Math.max(2, width), y2 - y1);
     ctx.fillStyle = inks.downLine;

@@ -4,6 +4,8 @@ import * as ask from "./api.js";
 import { isAdvice, verdictList } from "./advice.js";
 import { canCancel } from "./cancel.js";
 import { durations, skipBars } from "./charts.js";
+import { toRun } from "./links.js";
+import { Output } from "./output.js";
 import { runsTable } from "./runstable.js";
 import { intoRun, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
 import { judged } from "./judge.js";
@@ -12,27 +14,35 @@ import { ago, at, left, length, local, moment, whole } from "./times.js";
 
 export class Details {
   #charts = [];
+  #output = null;
 
-  /** `act(name, id)`: trigger · pause · cancel · release */
-  constructor(model, id, output, act) {
+  constructor(model, id, actions) {
     this.model = model;
     this.id = id;
-    this.title = id;
     this.why = el("p", { class: "why" });
     this.facts = el("dl", { class: "facts" });
     this.remedy = el("p", { class: "sub" });
     this.advice = el("section", { hidden: true });
     this.runs = el("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Last runs" });
-    const button = (name, text, style) => el("button", { type: "button", class: style, onclick: () => act(name, id), text });
+    const button = (name, text, style) => el("button", { type: "button", class: style, onclick: () => actions.act(name, id), text });
+    this.trigger = button("trigger", "Trigger…", "quiet");
     this.pause = button("pause", "Pause…", "quiet");
     this.cancel = button("cancel", "Cancel…", "quiet");
     this.release = button("release", "Release lock…", "quiet");
-    this.parts = [el("div", {}, this.why, this.remedy), output.node,
-      el("div", { class: "dialog-actions" }, button("trigger", "Trigger…", "quiet"), this.pause, this.cancel, this.release),
+    this.parts = [el("div", {}, this.why, this.remedy), this.#lastOutput(actions),
+      el("div", { class: "dialog-actions" }, this.trigger, this.pause, this.cancel, this.release),
       this.facts, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
       this.advice, this.#drawCharts()];
     this.draw();
     this.#verdicts();
+  }
+
+  #lastOutput(actions) {
+    const run = this.model.indexers.get(this.id).runs[0];
+    if (!run) return el("p", { class: "muted", text: "No run is recorded." });
+    this.#output = new Output(run, () => !run.outcome, (then) => actions.askToken(then));
+    const link = el("a", { href: toRun(run), text: `run started at ${moment(run.start)} on ${run.node}` });
+    return el("section", {}, el("h3", {}, "Output of the ", link), this.#output.node);
   }
 
   /** Draws what may have changed. */
@@ -40,6 +50,7 @@ export class Details {
     const indexer = this.model.indexers.get(this.id);
     this.tick();
     this.runs.replaceChildren(runsTable(indexer.runs, this.model.now()));
+    this.trigger.hidden = this.pause.hidden = indexer.removed;
     this.cancel.hidden = !canCancel(indexer);
     this.release.hidden = !indexer.lock?.held;
     this.pause.textContent = indexer.lock?.paused ? "Resume" : "Pause…";
@@ -47,6 +58,7 @@ export class Details {
 
   tick() {
     const indexer = this.model.indexers.get(this.id);
+    this.#output?.tick();
     say(this.why, problemLines(indexer));
     say(this.remedy, indexer.problems.map((problem) => problem.remedy).join(" · "));
     const facts = this.#facts(indexer);
@@ -62,6 +74,7 @@ export class Details {
     const [badge, sub] = stateWords(indexer, this.model, now);
     return [
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
+      ...(indexer.removed ? [["Removed", "The job is no longer in the configuration. It is listed until this run ends."]] : []),
       ["Command", lock?.command ?? "hidden until you enter the token"],
       ...(lock?.lastRun && !lock.lastRun.scope ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
       ...(lock?.held ? [["Lock holder", holder(lock)], ["Lease", alive(indexer, now)]] : []),
@@ -97,6 +110,7 @@ export class Details {
   }
 
   close() {
+    this.#output?.close();
     for (const chart of this.#charts) chart.destroy();
   }
 }

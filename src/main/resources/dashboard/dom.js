@@ -5,6 +5,12 @@ const SVG = "http://www.w3.org/2000/svg";
 
 export const byId = (id) => document.getElementById(id);
 
+/**
+ * An element of index.html.
+ * @param {string} id
+ */
+export const required = (id) => /** @type {HTMLElement} */ (byId(id));
+
 /** An element; `set`: class, text, `on…` listeners, and attributes (null or false: left out). */
 export function el(tag, set = {}, ...children) {
   return filled(document.createElement(tag), set, children);

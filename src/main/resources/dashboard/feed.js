@@ -1,6 +1,7 @@
 /* The last events, the newest first. Not a live region: ten events a second would silence every screen reader's user. */
 import { byId, el } from "./dom.js";
 import { judged, together } from "./judge.js";
+import { toRun } from "./links.js";
 import { line, skipsLine } from "./words.js";
 import { at, moment } from "./times.js";
 
@@ -11,9 +12,10 @@ function item(events, model) {
   const list = events.map((event) => judged(event, model));
   const event = list[0];
   const [tone, before, indexer, after] = list.length > 1 ? skipsLine(list) : line(event);
+  const name = event.runId ? el("a", { href: toRun(event), text: indexer }) : indexer;
   return el("li", { "data-tone": tone || null, "data-event": event.event },
     el("time", { datetime: event.at, text: moment(at(event.at)) }),
-    el("span", { class: "what" }, before, indexer ? el("b", { text: indexer }) : null, after));
+    el("span", { class: "what" }, before, indexer ? el("b", {}, name) : null, after));
 }
 
 /** Items for events, the newest first. */

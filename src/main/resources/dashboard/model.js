@@ -2,7 +2,7 @@
 import { at } from "./times.js";
 import { closeFollowed, fold, foldStored } from "./runs.js";
 
-const MOST_RUNS = 6000;
+const MOST_RUNS = 30000;
 const MOST_EVENTS = 200;
 const STRIP = 20;
 
@@ -21,7 +21,6 @@ export class Model {
   programs = []; // who holds locks that are no indexers'
   servers = []; // {node, version, goneSince}; empty if unknown
   problems = [];
-  sharesOutput = false; // whether Redis makes the output of other nodes available
   configuration = ""; // the node's hash
   partial = []; // why not all of the last 24 hours is known
   hoursFrom = 0;
@@ -42,7 +41,7 @@ export class Model {
     this.indexers = new Map();
     for (const each of answer.indexers) {
       const known = before.get(each.indexer) ?? { lock: null, heardAt: 0, queued: [], runs: [], problems: [] };
-      this.indexers.set(each.indexer, { ...known, ...each, id: each.indexer, moved: 0 });
+      this.indexers.set(each.indexer, { ...known, ...each, id: each.indexer, removed: Boolean(each.removed), moved: 0 });
     }
     this.past(answer.indexers.flatMap((each) => each.events));
   }
@@ -62,7 +61,6 @@ export class Model {
   status(answer, receivedAt = Date.now()) {
     this.configuration = answer.configuration;
     this.problems = answer.problems;
-    this.sharesOutput = answer.stores.some((store) => store.up && store.store.startsWith("redis"));
     const gone = Object.entries(answer.gone ?? {}).map(([node, goneSince]) => ({ node, goneSince }));
     this.servers = [...gone, ...(answer.nodes ?? [])];
     const problems = Map.groupBy(answer.problems, (problem) => problem.subject);
@@ -71,6 +69,7 @@ export class Model {
       if (!indexer) continue;
       indexer.problems = problems.get(indexer.id) ?? [];
       indexer.usualMs = lock.usualMs;
+      indexer.removed = Boolean(lock.removed);
       const lookedAt = receivedAt - (lock.ageMs ?? 0);
       // A read from before the last event would undo that event.
       if (indexer.lock && lookedAt < indexer.heardAt) continue;

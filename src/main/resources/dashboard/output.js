@@ -1,63 +1,185 @@
-/* What a run has printed, from whichever server ran it; while it goes on, again every few seconds. */
-import { el, say } from "./dom.js";
+/*
+ * A run's output. While the job runs, it follows the last lines. Afterwards it shows the stored output one part at a
+ * time, so that the size of the output does not affect the page.
+ */
 import * as ask from "./api.js";
-import { moment, whole } from "./times.js";
+import { el, say } from "./dom.js";
+import { downloadOutput } from "./download.js";
+import { whole } from "./times.js";
 import { token } from "./token.js";
 
-const AGAIN_MS = 2000;
+/** @typedef {(then: () => void) => void} AskToken asks the user for the token, and continues if it is right */
+
+/**
+ * @typedef {object} Chunk the response of GET /api/runs/{runId}/full-output
+ * @property {string} text
+ * @property {number} [next] the offset of the next chunk
+ * @property {string} [partial] why this is not the whole output
+ */
+
+const POLL_MS = 2000;
+const SILENCE_SHOWN_MS = 60000;
 
 export class Output {
   #timer = 0;
   #closed = false;
+  /** @type {string | null} the token that was missing or refused */
+  #refusedToken = null;
+  /** The offsets of the parts up to the visible one. */
+  #offsets = [0];
+  /** @type {number | undefined} */
+  #nextOffset;
+  #turning = false;
 
-  /** `run`: null where there was none; `askToken(then)`: asks the user for the token */
-  constructor(run, model, askToken) {
-    this.model = model;
+  #unlock = button("Show output (requires the token)", () => this.askToken(() => this.tick()), "output-locked");
+  #download = button("Download full output", () => this.#save(), "output-download");
+  #previous = button("Previous part", () => this.#turnTo(this.#offsets.slice(0, -1)), "output-previous");
+  #next = button("Next part", () => this.#turnTo([...this.#offsets, this.#nextOffset ?? 0]), "output-next");
+  #position = el("span", { class: "muted output-position" });
+  #progress = el("span", { class: "muted output-progress", role: "status" });
+  #note = el("p", { class: "output-note", role: "status" });
+  #part = textBox("Output", "output-part");
+  #tailTitle = el("h4", { text: "Last lines", hidden: true });
+  #tail = textBox("Last lines of output", "output-tail");
+
+  /**
+   * @param {import("./runpage.js").Run} run
+   * @param {() => boolean} isRunning
+   * @param {AskToken} askToken
+   */
+  constructor(run, isRunning, askToken) {
     this.run = run;
+    this.isRunning = isRunning;
     this.askToken = askToken;
-    this.box = el("div");
-    this.node = el("section", {}, el("h3", { text: run ? `Output of the run started at ${moment(run.start)} on ${run.node}` : "Output" }), this.box);
-    this.load();
+    const tools = el("div", { class: "tools" }, this.#unlock, this.#download, this.#previous, this.#next, this.#position, this.#progress);
+    this.node = el("div", { class: "output-box" }, tools, this.#note, this.#part, this.#tailTitle, this.#tail);
+    this.reload();
   }
 
-  async load() {
-    if (!this.run) return this.#say("No run is recorded.");
-    const { node, indexer, runId, source } = this.run;
-    if (source === "exec") return this.#say("This run used exec, which keeps no output.");
-    if (!this.model.sharesOutput && node !== this.model.node) {
-      return this.#say(`The output is on ${node}. Run there: indexer-coordinator logs ${indexer} --run=${runId}`);
-    }
-    if (!token.get()) return this.#locked();
-    const ended = Boolean(this.run.outcome);
-    try {
-      this.#show(await ask.output(this.run));
-    } catch (failure) {
-      if (failure.status === 401) return this.#locked();
-      if (!this.text) this.#say(failure.message);
-    }
-    if (!ended && !this.#closed) this.#timer = setTimeout(() => this.load(), AGAIN_MS);
-  }
-
-  #show({ text, silentMs }) {
-    if (text === undefined) return this.#say("Output unavailable. Redis keeps it for 7 days for failed runs; otherwise it is kept until the node restarts.");
-    if (!this.text) this.box.replaceChildren(this.silence = el("p", { class: "muted" }), this.text = el("pre", { class: "output mono", tabindex: 0, role: "region", "aria-label": "Output" }));
-    this.silence.hidden = Boolean(this.run.outcome) || !(silentMs >= 60000);
-    say(this.silence, `No output for ${whole(silentMs)}.`);
-    const atEnd = this.text.scrollTop + this.text.clientHeight >= this.text.scrollHeight - 4;
-    say(this.text, text || "No output.");
-    if (atEnd) this.text.scrollTop = this.text.scrollHeight;
-  }
-
-  #locked() {
-    this.box.replaceChildren(el("button", { type: "button", class: "quiet output-locked", onclick: () => this.askToken(() => this.load()), text: "Show output (requires the token)" }));
-  }
-
-  #say(text) {
-    this.box.replaceChildren(el("p", { class: "muted", text }));
+  /** Loads the output once there is a new token, wherever the user has entered it. */
+  tick() {
+    if (this.#refusedToken !== null && this.#refusedToken !== token.get()) this.reload();
   }
 
   close() {
     this.#closed = true;
     clearTimeout(this.#timer);
   }
+
+  /** Call when the run has ended, or turns out to be still running. */
+  async reload() {
+    if (this.run.source === "exec") return say(this.#note, "This run used exec, which keeps no output.");
+    const tried = token.get();
+    if (!tried) return this.#lock(tried);
+    this.#refusedToken = null;
+    this.#unlock.hidden = true;
+    const running = this.isRunning();
+    try {
+      if (!running || !(await this.#follow())) await this.#showStored();
+    } catch (failure) {
+      if (this.#report(failure, tried)) return;
+    }
+    clearTimeout(this.#timer);
+    if (running && !this.#closed) this.#timer = setTimeout(() => this.reload(), POLL_MS);
+  }
+
+  /** Shows the last lines of a running job, and returns whether they are available. */
+  async #follow() {
+    const { text, silentMs } = await ask.output(this.run);
+    if (text === undefined) return false;
+    say(this.#note, silentMs >= SILENCE_SHOWN_MS ? `No output for ${whole(silentMs)}.` : "");
+    for (const node of [this.#part, this.#previous, this.#next]) node.hidden = true;
+    say(this.#position, "");
+    this.#download.hidden = false;
+    this.#showTail(text || "No output yet.");
+    return true;
+  }
+
+  /** The end usually explains a failure, so it is shown too unless the first part contains it. */
+  async #showStored() {
+    let isWhole = false;
+    try {
+      await this.#showPart(this.#offsets);
+      isWhole = this.#offsets.length === 1 && this.#nextOffset === undefined;
+    } finally {
+      const { text } = isWhole ? { text: "" } : await ask.output(this.run).catch(() => ({}));
+      this.#showTail(text ?? "");
+    }
+  }
+
+  /** @param {number[]} offsets */
+  async #showPart(offsets) {
+    /** @type {Chunk} */
+    const chunk = await ask.fullOutput(this.run, offsets.at(-1));
+    const isWhole = offsets.length === 1 && chunk.next === undefined;
+    this.#offsets = offsets;
+    this.#nextOffset = chunk.next;
+    say(this.#note, chunk.partial ? `Partial output: ${chunk.partial}` : "");
+    say(this.#part, chunk.text || (isWhole && !chunk.partial ? "The run printed nothing." : ""));
+    say(this.#position, isWhole ? "" : `Part ${offsets.length}${chunk.next === undefined ? ` of ${offsets.length}` : ""}`);
+    this.#part.hidden = !this.#part.textContent;
+    this.#download.hidden = false;
+    this.#previous.hidden = this.#next.hidden = isWhole;
+    this.#previous.disabled = offsets.length === 1;
+    this.#next.disabled = chunk.next === undefined;
+    this.#part.scrollTop = isWhole ? this.#part.scrollHeight : 0;
+  }
+
+  /** @param {number[]} offsets */
+  async #turnTo(offsets) {
+    if (this.#turning) return;
+    this.#turning = true;
+    await this.#showPart(offsets).catch((failure) => this.#report(failure, token.get()));
+    this.#turning = false;
+  }
+
+  /** @param {string} text */
+  #showTail(text) {
+    const box = this.#tail;
+    const atEnd = box.scrollTop + box.clientHeight >= box.scrollHeight - 4;
+    box.hidden = this.#tailTitle.hidden = !text;
+    say(box, text);
+    if (atEnd) box.scrollTop = box.scrollHeight;
+  }
+
+  async #save() {
+    this.#download.disabled = true;
+    await downloadOutput(this.run, (text) => say(this.#progress, text));
+    this.#download.disabled = false;
+  }
+
+  /**
+   * Shows why a request failed, and returns whether the token was the reason.
+   * @param {unknown} failure
+   * @param {string} tried the token of the request
+   */
+  #report(failure, tried) {
+    const { status, message } = /** @type {ask.ApiError} */ (failure);
+    if (status === 401) this.#lock(tried);
+    else say(this.#note, status === 404 ? message : `The output could not be loaded: ${message}`);
+    return status === 401;
+  }
+
+  /** @param {string} refusedToken */
+  #lock(refusedToken) {
+    this.#refusedToken = refusedToken;
+    this.#unlock.hidden = false;
+  }
+}
+
+/**
+ * @param {string} text
+ * @param {() => void} onclick
+ * @param {string} name
+ */
+function button(text, onclick, name) {
+  return el("button", { type: "button", class: `quiet ${name}`, hidden: true, onclick, text });
+}
+
+/**
+ * @param {string} label
+ * @param {string} name
+ */
+function textBox(label, name) {
+  return el("pre", { "class": `output mono ${name}`, "hidden": true, "tabindex": 0, "role": "region", "aria-label": label });
 }

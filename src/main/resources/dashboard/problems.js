@@ -1,6 +1,6 @@
 /* Renders the problems that the node reports. The page has no health rules of its own. */
-import { byId, el } from "./dom.js";
-import { jobLink } from "./links.js";
+import { el, required, say } from "./dom.js";
+import { jobLink, toRun } from "./links.js";
 import { at, minute } from "./times.js";
 
 /**
@@ -12,6 +12,7 @@ import { at, minute } from "./times.js";
  * @property {string} summary
  * @property {string} remedy
  * @property {string | null} output present only if the page has the token
+ * @property {string | null} runId
  * @property {string | null} silencedUntil
  * @property {string | null} silencedBy
  * @property {string | null} silenceReason
@@ -19,8 +20,12 @@ import { at, minute } from "./times.js";
 
 /** @typedef {(action: "silence" | "end-silence", subject: string) => void} Act */
 
+/** On a phone, the folded list has only headlines, which leaves room for jobs on the first screen. */
+const phone = matchMedia("(max-width: 40rem)");
 const UNFOLDED = 5;
+const UNFOLDED_ON_PHONE = 3;
 let drawn = "";
+let expanded = false;
 
 /**
  * The summary, followed by the line of job output that explains it.
@@ -31,27 +36,47 @@ export function problemText(problem) {
 }
 
 /**
- * Lists the problems, the silenced ones last.
+ * Lists the problems, the critical ones first and the silenced ones last.
  * @param {{problems: Problem[], indexers: Map<string, unknown>}} model
  * @param {Act} act
  */
 export function drawProblems(model, act) {
-  const list = byId("attention-list");
-  const key = JSON.stringify(model.problems);
-  if (!list || key === drawn) return;
+  const key = JSON.stringify([model.problems, phone.matches, expanded]);
+  if (key === drawn) return;
   drawn = key;
-  const open = list.querySelector("details")?.open;
+  const list = required("attention-list");
   const focused = list.contains(document.activeElement) ? document.activeElement?.getAttribute("data-key") : null;
-  const items = [...model.problems]
-    .sort((one, other) => Number(Boolean(one.silencedUntil)) - Number(Boolean(other.silencedUntil)))
-    .map((problem) => item(problem, model.indexers.has(problem.subject), act));
-  const folded = items.splice(UNFOLDED);
-  if (folded.length > 0) {
-    const summary = el("summary", { text: `${folded.length} more` });
-    items.push(el("li", {}, el("details", { open }, summary, el("ul", { class: "advice" }, ...folded))));
-  }
+  const problems = [...model.problems].sort((one, other) => rank(one) - rank(other));
+  const folded = problems.slice(phone.matches ? UNFOLDED_ON_PHONE : UNFOLDED);
+  const items = problems.map((problem) => {
+    const node = item(problem, model.indexers.has(problem.subject), act);
+    node.hidden = !expanded && folded.includes(problem);
+    return node;
+  });
   list.replaceChildren(...items);
+  list.classList.toggle("folded", !expanded);
   if (focused) [...list.querySelectorAll("button")].find((button) => button.dataset.key === focused)?.focus();
+
+  const toggle = required("more-problems");
+  toggle.hidden = phone.matches ? problems.length === 0 : folded.length === 0;
+  toggle.setAttribute("aria-expanded", String(expanded));
+  say(toggle, expanded ? "Show less" : foldedText(folded));
+  toggle.onclick = () => {
+    expanded = !expanded;
+    drawProblems(model, act);
+  };
+  phone.onchange = () => drawProblems(model, act);
+}
+
+/** @param {Problem} problem */
+function rank({ silencedUntil, severity }) {
+  return (silencedUntil ? 2 : 0) + (severity === "critical" ? 0 : 1);
+}
+
+/** @param {Problem[]} folded */
+function foldedText(folded) {
+  if (folded.length === 0) return "Show details";
+  return `${folded.length} more: ${folded.map(({ subject, kind }) => `${subject} (${kind})`).join(", ")}`;
 }
 
 /**
@@ -60,16 +85,19 @@ export function drawProblems(model, act) {
  * @param {Act} act
  */
 function item(problem, isJob, act) {
-  const { kind, severity, subject, since, remedy } = problem;
+  const { kind, severity, subject, since, remedy, runId } = problem;
   const text = problemText(problem);
   const headline = isJob && text.startsWith(subject) ? [jobLink(subject), text.slice(subject.length)] : [text];
   const label = `${severity} · ${kind}${since ? ` since ${minute(at(since))}` : ""}`;
   const tone = severity === "critical" ? "bad" : "warn";
+  const runLink = runId ? el("a", { class: "problem-run", href: toRun({ indexer: subject, runId }), text: "View run" }) : null;
   return el(
     "li",
     { "data-tone": problem.silencedUntil ? "dim" : tone, "data-kind": kind, "data-subject": subject },
-    el("div", { class: "problem-head" }, el("span", {}, ...headline), el("span", { class: "sub", text: label })),
-    el("div", { class: "problem-foot" }, el("span", { class: "sub", text: remedy }), silenceButton(problem, act)),
+    el("span", { class: "problem-text" }, ...headline),
+    el("span", { class: "sub problem-label", text: label }),
+    el("span", { class: "sub problem-remedy", text: remedy }),
+    el("span", { class: "problem-actions" }, runLink, silenceButton(problem, act)),
     silenceNote(problem),
   );
 }

@@ -2,7 +2,7 @@
 import { el, mark, say } from "./dom.js";
 import { canCancel } from "./cancel.js";
 import { jobLink } from "./links.js";
-import { has, intoRun, problemLines, state, stateWords } from "./state.js";
+import { has, intoRun, state, stateWords } from "./state.js";
 import { strip } from "./marks.js";
 import { at, length, minute, whole } from "./times.js";
 
@@ -16,24 +16,22 @@ export class Row {
     const cell = (name, label, ...children) => el("div", { role: "cell", class: `cell cell-${name}`, "data-label": label }, ...children);
     this.badge = el("span", { class: "badge" });
     this.sub = el("div", { class: "sub" });
-    this.why = el("div", { class: "why" });
+    this.tags = el("span", { class: "tags" });
     this.progress = el("span", { class: "num" });
     this.progressBar = bar();
     this.strip = el("div");
     this.usual = el("div", { class: "sub" });
     this.pauseButton = el("button", { type: "button", class: "quiet", onclick: () => act("pause", this.id) });
+    this.triggerButton = el("button", { type: "button", class: "quiet", "aria-label": `Trigger ${indexer.id}`, onclick: () => act("trigger", this.id), text: "Trigger" });
     this.cancelButton = el("button", { type: "button", class: "quiet", "aria-label": `Cancel ${indexer.id}`, onclick: () => act("cancel", this.id), text: "Cancel" });
     this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id },
       cell("name", "Job",
         jobLink(indexer.id, { class: "name" }),
         el("div", { class: "sub", text: indexer.groups.length ? `group ${indexer.groups.join(", ")}` : "" })),
-      cell("state", "State", this.badge, this.sub, this.why),
+      cell("state", "State", this.badge, this.tags, this.sub),
       cell("progress", "Progress", this.progress, this.progressBar.track),
       cell("runs", "Last runs", this.strip, this.usual),
-      cell("actions", "Actions", el("div", { class: "row-actions" },
-        this.cancelButton,
-        el("button", { type: "button", class: "quiet", "aria-label": `Trigger ${indexer.id}`, onclick: () => act("trigger", this.id), text: "Trigger" }),
-        this.pauseButton)));
+      cell("actions", "Actions", el("div", { class: "row-actions" }, this.cancelButton, this.triggerButton, this.pauseButton)));
   }
 
   /** All of it, where it has changed. */
@@ -42,6 +40,7 @@ export class Row {
     this.#once("strip", indexer.runs.map((run) => run.runId + run.outcome).join() , () => this.strip.replaceChildren(strip(indexer.runs)));
     say(this.usual, indexer.usualMs === null || indexer.usualMs === undefined ? "" : `usually ${length(indexer.usualMs)}`);
     this.cancelButton.hidden = !canCancel(indexer);
+    this.triggerButton.hidden = this.pauseButton.hidden = indexer.removed;
     const paused = Boolean(indexer.lock?.paused);
     say(this.pauseButton, paused ? "Resume" : "Pause");
     mark(this.pauseButton, "aria-label", `${paused ? "Resume" : "Pause"} ${indexer.id}`);
@@ -56,7 +55,10 @@ export class Row {
     const [badge, sub] = stateWords(indexer, model, now);
     say(this.badge, badge);
     say(this.sub, [sub, ...plans(indexer)].filter(Boolean).join(" · "));
-    say(this.why, problemLines(indexer));
+    // The list of problems has the details, so the row only names their kinds.
+    const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
+    if (indexer.removed) tags.unshift("removed from the configuration");
+    this.#once("tags", tags.join(), () => this.tags.replaceChildren(...tags.map((text) => el("span", { class: "tag", text }))));
     this.#progress(indexer, now);
   }
 

@@ -13,13 +13,14 @@ export function fold(runs, event) {
   else if (event.event === "lock-lost") run.lost = event.cause;
   if (Number.isNaN(run.start)) run.start = time;
   run.scope = event.scope ?? run.scope;
+  run.source = event.source ?? run.source;
   run.fence = event.fence ?? run.fence;
   run.triggerId = event.triggerId ?? run.triggerId;
   return run;
 }
 
 function won(runs, run, event, time) {
-  Object.assign(run, { stored: false, start: time, reason: event.reason, source: event.source, stores: event.stores ?? run.stores, ttlMs: event.ttlMs,
+  Object.assign(run, { stored: false, start: time, reason: event.reason, stores: event.stores ?? run.stores, ttlMs: event.ttlMs,
     attempt: event.attempt, previousRunId: event.previousRunId, previousNode: event.previousNode });
   const previous = runs.get(event.previousRunId);
   if (previous && !previous.outcome) Object.assign(previous, { outcome: "abandoned", end: time });

@@ -1,5 +1,6 @@
 /* The timeline for those who do not look at pictures. Filled only while it is open. */
 import { byId, el } from "./dom.js";
+import { isUnsuccessful } from "./lanes.js";
 import { toRun } from "./links.js";
 import { runName } from "./scope.js";
 import { length, moment } from "./times.js";
@@ -13,10 +14,14 @@ export function runsTable(runs, now) {
     el("td", {}, el("a", { href: toRun(run), text: moment(run.start) })),
     ...[runName(run), run.node, length((run.end ?? now) - run.start), outcome(run), whyStarted(run), mysqlOnly(run) ? "MySQL only" : run.stores.join(", ")]
       .map((text) => el("td", { text: text ?? "?" }))));
-  return el("table", { class: "plain" }, el("thead", {}, el("tr", {}, ...HEADS.map((text) => el("th", { scope: "col", text })))), el("tbody", {}, ...rows));
+  const caption = runs.length > MOST ? el("caption", { text: `The newest ${MOST} of ${runs.length} runs.` }) : null;
+  return el("table", { class: "plain" }, caption, el("thead", {}, el("tr", {}, ...HEADS.map((text) => el("th", { scope: "col", text })))), el("tbody", {}, ...rows));
 }
 
 /** Redraws the table under the timeline, if it is open. */
-export function drawRunsTable(timeline, model) {
-  if (byId("runs-table-box").open) byId("runs-table").replaceChildren(runsTable(timeline.runs(), model.now()));
+export function drawRunsTable(runs, now) {
+  if (!byId("runs-table-box").open) return;
+  const table = runsTable(byId("runs-unsuccessful").checked ? runs.filter(isUnsuccessful) : runs, now);
+  // An unchanged table keeps the keyboard's focus.
+  if (!table.isEqualNode(byId("runs-table").firstChild)) byId("runs-table").replaceChildren(table);
 }

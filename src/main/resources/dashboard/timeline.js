@@ -1,15 +1,20 @@
-/* All runs of a stretch of time, a band for each node. uPlot has the axes, the selection and the size; the bars are ours. */
+/* All runs of a period, in one band per job or node. uPlot provides the time axis and the selection. */
 import uPlot from "./uplot.js";
 import { byId, colour, say } from "./dom.js";
-import { toRun } from "./links.js";
-import { pack } from "./runs.js";
 import { drawBands } from "./bands.js";
+import { bandsByJob, bandsByNode, drawLabels, GAP, isUnsuccessful, summary, withoutRuns } from "./lanes.js";
+import { LAST_NIGHT, toRun } from "./links.js";
+import { fetchRunEvents } from "./runhistory.js";
+import { drawRunsTable } from "./runstable.js";
 import { runName } from "./scope.js";
-import { axisTimes, length, moment } from "./times.js";
+import { axisTimes, dayAndMinute, lastNight, length, moment } from "./times.js";
 import { mysqlOnly, outcome, whyStarted } from "./words.js";
 
 const HOUR = 3600000;
-const ROW_PX = 15;
+const ROW_PX = 14;
+const AXIS_PX = 28; // also the padding of .timeline-labels
+const MAX_NODE_CHART_PX = 460;
+const UNFOLDED_JOBS = 40;
 const FITTING = [HOUR / 6, HOUR, 3 * HOUR];
 
 export class Timeline {
@@ -19,14 +24,21 @@ export class Timeline {
   #bands = [];
   #boxes = [];
   #chosen = null;
+  #night = null; // the period that "last night" meant when it was selected
+  #allJobs = false;
+  #loads = 0;
+  #loading = false;
+  #gap = ""; // why runs of the period are missing
+  #caughtUpAt = 0;
 
-  /** `onRange(from, to)`: runs of this time are wanted. */
-  constructor(model, onRange) {
+  constructor(model) {
     this.model = model;
-    this.onRange = onRange;
     this.box = byId("timeline");
-    byId("range").addEventListener("change", () => this.#show(null));
+    byId("range").addEventListener("change", () => this.#rangeChanged());
     byId("timeline-back").addEventListener("click", () => this.#show(null));
+    byId("timeline-more").addEventListener("click", () => { this.#allJobs = true; this.draw(); });
+    for (const id of ["rows-by", "runs-unsuccessful"]) byId(id).addEventListener("change", () => this.draw());
+    byId("runs-table-box").addEventListener("toggle", () => this.draw());
     this.box.addEventListener("keydown", (key) => this.#key(key));
     new ResizeObserver(() => this.#plot && this.draw()).observe(this.box);
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.#rebuild());
@@ -35,6 +47,7 @@ export class Timeline {
   /** The stretch shown, in the server's time. */
   range() {
     const now = this.model.now();
+    if (!this.#fixed && this.#night) return [this.#night[0], Math.min(this.#night[1], now)];
     return this.#fixed ?? [now - (Number(byId("range").value) * HOUR || this.#fitting(now)), now];
   }
 
@@ -49,11 +62,52 @@ export class Timeline {
     this.#show([time - HOUR / 2, time + HOUR / 2], time);
   }
 
+  showNight() {
+    byId("range").value = "night";
+    this.#rangeChanged();
+  }
+
+  showsNight() {
+    return this.#night !== null;
+  }
+
+  #rangeChanged() {
+    this.#night = byId("range").value === "night" ? lastNight(this.model.now()) : null;
+    history.replaceState(null, "", location.pathname + (this.#night ? LAST_NIGHT : ""));
+    this.#show(null);
+  }
+
+  /** Loads the runs that live events may have missed. A long period is expensive, so it is not loaded again. */
+  async catchUp() {
+    const now = this.model.now();
+    const [from, to] = this.range();
+    const since = Math.max(from, this.#caughtUpAt - HOUR);
+    if (since < to) this.model.past((await fetchRunEvents(since, to, now)).events);
+    this.#caughtUpAt = now;
+  }
+
+  async #load() {
+    const load = ++this.#loads;
+    this.#loading = true;
+    let gap;
+    try {
+      const answer = await fetchRunEvents(...this.range(), this.model.now());
+      this.model.past(answer.events);
+      gap = answer.gap;
+    } catch (failure) {
+      gap = `Runs may be missing, because the history could not be loaded: ${failure.message}`;
+    }
+    if (load !== this.#loads) return;
+    this.#loading = false;
+    this.#gap = gap;
+    this.draw();
+  }
+
   #show(stretch, looked = null) {
     this.#fixed = stretch;
     this.#looked = looked;
     byId("timeline-back").hidden = !stretch;
-    this.onRange(...this.range());
+    this.#load();
     this.draw();
   }
 
@@ -64,9 +118,19 @@ export class Timeline {
   }
 
   draw() {
-    this.#bands = this.#banded();
-    const rows = this.#bands.reduce((sum, band) => sum + band.rows, 0);
-    const size = { width: Math.max(200, this.box.clientWidth), height: Math.min(460, Math.max(110, rows * ROW_PX + this.#bands.length * 10 + 40)) };
+    if (!this.box.clientWidth) return; // A run's page is shown instead.
+    const runs = this.runs();
+    const now = this.model.now();
+    const byNode = byId("rows-by").value === "node";
+    const bands = byNode ? bandsByNode(runs, now, [...this.model.nodes.keys()]) : bandsByJob(runs, now);
+    this.#bands = byNode || this.#allJobs ? bands : bands.slice(0, UNFOLDED_JOBS);
+    byId("timeline-more").hidden = this.#bands.length === bands.length;
+    say(byId("timeline-more"), `Show all ${bands.length} jobs`);
+    const rowPx = byNode ? Math.min(ROW_PX, MAX_NODE_CHART_PX / this.#height()) : ROW_PX;
+    drawLabels(byId("timeline-labels"), this.#bands, rowPx);
+    drawRunsTable(runs, now);
+    this.#summarize(runs);
+    const size = { width: this.box.clientWidth, height: Math.round(this.#height() * rowPx) + AXIS_PX };
     const [from, to] = this.range();
     const data = [[from / 1000, to / 1000], [null, null]];
     if (!this.#plot) this.#plot = new uPlot({ ...this.#options(), ...size }, data, this.box);
@@ -80,15 +144,12 @@ export class Timeline {
     this.draw();
   }
 
-  #banded() {
-    const byNode = new Map([...this.model.nodes.keys()].sort().map((node) => [node, []]));
-    for (const run of this.runs()) byNode.set(run.node, [...(byNode.get(run.node) ?? []), run]);
-    let top = 0;
-    return [...byNode.entries()].map(([node, runs]) => {
-      const band = { node, runs, rows: pack(runs, this.model.now()), top };
-      top += band.rows + 0.7;
-      return band;
-    });
+  #summarize(runs) {
+    const [from, to] = this.range();
+    const period = this.#night || this.#fixed ? `${dayAndMinute(from)} to ${dayAndMinute(to)}. ` : "";
+    const complete = this.#night && !this.#fixed && !this.#loading && !this.#gap;
+    say(byId("timeline-summary"), period + (this.#loading ? "Loading…" : `${summary(runs)} ${this.#gap}`.trim()));
+    say(byId("timeline-absent"), complete ? withoutRuns(runs, [...this.model.indexers.keys()]) : "");
   }
 
   #options() {
@@ -96,12 +157,9 @@ export class Timeline {
     return {
       legend: { show: false },
       cursor: { y: false, points: { show: false }, drag: { x: true, y: false, setScale: false } },
-      padding: [6, 8, 0, 0],
+      padding: [0, 18, 0, 18],
       scales: { x: { time: true, range: () => this.range().map((time) => time / 1000) }, y: { dir: -1, range: () => [0, this.#height()] } },
-      axes: [
-        { ...axis, values: axisTimes, space: 70 },
-        { ...axis, grid: { show: false }, ticks: { show: false }, size: this.#nameWidth(), splits: () => this.#bands.map((band) => band.top + band.rows / 2), values: () => this.#bands.map((band) => band.node) },
-      ],
+      axes: [{ ...axis, side: 0, size: AXIS_PX, values: axisTimes, space: 55 }, { show: false }],
       series: [{}, { show: true, paths: () => null, points: { show: false } }],
       hooks: {
         draw: [(plot) => { this.#boxes = drawBands(plot, this.#bands, this.model, this.range(), this.#chosen, this.#looked); }],
@@ -117,12 +175,7 @@ export class Timeline {
 
   #height() {
     const last = this.#bands.at(-1);
-    return last ? last.top + last.rows + 0.3 : 1;
-  }
-
-  #nameWidth() {
-    const longest = Math.max(4, ...[...this.model.nodes.keys()].map((node) => node.length));
-    return Math.min(this.box.clientWidth / 4, 16 + longest * 7);
+    return last ? last.top + last.rows + GAP / 2 : 1;
   }
 
   #select(plot) {
@@ -135,8 +188,9 @@ export class Timeline {
   #hover(plot, mouse) {
     const ratio = devicePixelRatio;
     const [x, y] = [mouse.offsetX * ratio + plot.bbox.left, mouse.offsetY * ratio + plot.bbox.top];
-    const hit = this.#boxes.find((box) => x >= box.x - 2 && x <= box.x + box.w + 2 && y >= box.y && y <= box.y + box.h);
-    this.#choose(hit?.run ?? null);
+    const hits = this.#boxes.filter((box) => x >= box.x - 2 && x <= box.x + box.w + 2 && y >= box.y && y <= box.y + box.h);
+    // Short runs share pixels, and the unsuccessful one is drawn on top.
+    this.#choose((hits.find((box) => isUnsuccessful(box.run)) ?? hits[0])?.run ?? null);
   }
 
   #click() {
@@ -146,7 +200,6 @@ export class Timeline {
   #key(key) {
     const step = { ArrowLeft: -1, ArrowRight: 1, Home: -Infinity, End: Infinity }[key.key];
     if (!step && key.key !== "Enter") return;
-    // Else the rest of the same key press closes the dialog again, whose first button gets the focus.
     key.preventDefault();
     if (!step) return this.#click();
     const runs = this.runs().sort((a, b) => a.start - b.start);

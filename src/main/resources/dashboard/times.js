@@ -3,6 +3,7 @@
 const clock = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
 const short = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
 const day = new Intl.DateTimeFormat([], { weekday: "short", day: "numeric", month: "short" });
+const dated = new Intl.DateTimeFormat([], { weekday: "short", year: "numeric", month: "short", day: "numeric", hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23", timeZoneName: "short" });
 
 export const at = (text) => (typeof text === "string" ? Date.parse(text) : NaN);
 
@@ -13,6 +14,18 @@ export function moment(time, now = Date.now()) {
 
 export function minute(time, now = Date.now()) {
   return Number.isFinite(time) ? dayBefore(time, now) + short.format(time) : "?";
+}
+
+/** With the year and the time zone, for a page that is shared or read much later. */
+export const dateAndTime = (time) => (Number.isFinite(time) ? dated.format(time) : "?");
+
+export const dayAndMinute = (time) => `${day.format(time)} ${short.format(time)}`;
+
+/** From 18:00 yesterday to 08:00 today, in the browser's time zone. */
+export function lastNight(now) {
+  const evening = new Date(now);
+  evening.setDate(evening.getDate() - 1);
+  return [evening.setHours(18, 0, 0, 0), new Date(now).setHours(8, 0, 0, 0)];
 }
 
 // At night the evening before is no other day to anybody.

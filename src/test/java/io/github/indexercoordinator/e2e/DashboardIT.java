@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class DashboardIT {
     private static final String PRICE = "[data-indexer=price]";
+    private static final String PRICE_PROBLEM = "#attention-list [data-subject=price]";
     private static final String CANCEL_PRICE = PRICE + " [aria-label='Cancel price']";
 
     private final RedisProcess redis = new RedisProcess();
@@ -92,7 +93,10 @@ final class DashboardIT {
         page.press("ArrowRight");
         page.awaitText("#timeline-said", "price on web1");
         page.press("Enter");
-        page.await("document.getElementById('details').open");
+        page.awaitText("#run [data-fact=Outcome]", "running");
+        assertThat(page.value("document.activeElement.textContent")).isEqualTo("Run of price");
+        page.run("history.back()");
+        page.await("document.activeElement.id === 'timeline'");
         assertEquals(List.of(), page.problems());
     }
 
@@ -139,17 +143,20 @@ final class DashboardIT {
         page.awaitText("#details", "price failed on web1");
         page.click("#details td a");
         page.await("location.hash === '#/jobs/price/runs/%s'".formatted(run));
-        page.awaitText("#details [data-fact=State]", "failed, exit code 1");
-        page.awaitText("#details .moments", "web1 started price");
-        page.click("#details .output-locked");
+        page.awaitText("#run [data-fact=Outcome]", "failed");
+        assertThat(page.value("document.getElementById('details').open")).isEqualTo(false);
+        page.awaitText("#run .moments", "web1 started price");
+        page.click("#run .output-locked");
         page.type("not the token");
         page.press("Enter");
         page.awaitText("#ask", "This is not the token of web1.");
         page.run("document.querySelector('#ask input').select()");
         page.type("not-a-secret");
         page.press("Enter");
-        page.awaitText("#details .output", "no space left on device");
+        page.awaitText("#run .output", "no space left on device");
 
+        page.run("history.back()");
+        page.awaitText("#details[open] .output", "no space left on device");
         page.press("Escape");
         page.await("location.hash === '' && !document.getElementById('details').open");
     }
@@ -161,11 +168,12 @@ final class DashboardIT {
         page.awaitText("#attention-list", "redis is down");
         assertEquals("unavailable", node.request("price", "t-1").getString("reason"));
         redis.start();
-        page.awaitText(PRICE + " .why", "missed a run");
+        page.awaitText(PRICE_PROBLEM, "missed a run");
+        page.await("document.querySelector('" + PRICE + " .tag') !== null");
         page.await("document.querySelector('[data-kind=store-down]') === null");
         node.request("price", "t-2");
         page.awaitText(PRICE + " .badge", "running on web1");
-        page.await("document.querySelector('" + PRICE + " .why').textContent === ''");
+        page.await("document.querySelector('" + PRICE + " .tag') === null");
     }
 
     @Test
@@ -173,11 +181,12 @@ final class DashboardIT {
         open();
         node.request("price", "t-1");
         node.command("price").exit(1);
-        page.awaitText(PRICE + " .why", "price failed on web1");
+        page.awaitText(PRICE_PROBLEM, "price failed on web1");
         redis.kill();
         page.awaitText(PRICE + " .badge", "unknown");
         page.awaitText(PRICE + " .sub", "last run on web1: failed");
-        assertTrue(page.text(PRICE + " .why").startsWith("price failed on web1"), page.text(PRICE));
+        assertThat(page.text(PRICE_PROBLEM)).startsWith("price failed on web1");
+        assertThat(page.text(PRICE + " .tag")).isEqualTo("failing");
         redis.start();
         page.awaitText(PRICE + " .badge", "failing");
     }
@@ -203,6 +212,7 @@ final class DashboardIT {
         page.awaitText(PRICE + " .badge", "running on web1");
         page.awaitText("#feed .what", "skipped price");
         page.click("#runs-table-box summary");
+        page.click("#feed-box summary");
         page.run(axe() + "; null");
         for (String scheme : List.of("light", "dark")) {
             page.prefer(scheme);
@@ -211,6 +221,9 @@ final class DashboardIT {
         page.click(PRICE + " .name");
         page.await("document.getElementById('details').open");
         assertEquals("[]", violations(), "details");
+        page.click("#details td a");
+        page.awaitText("#run .moments", "web1 started price");
+        assertThat(violations()).as("the run's page").isEqualTo("[]");
     }
 
     private @Nullable Object violations() {
@@ -288,9 +301,39 @@ final class DashboardIT {
         page.await(isHidden(CANCEL_PRICE));
     }
 
+    /** The responses are edited in the browser, so that this covers only the page. */
+    @Test
+    void removedJobIsMarkedAndCanOnlyBeCancelled() throws Exception {
+        open();
+        node.request("price", "t-1");
+        page.run("""
+                const real = fetch;
+                globalThis.fetch = async (url, options) => {
+                  const response = await real(url, options);
+                  if (!/api.(status|overview)$/.test(url.pathname)) return response;
+                  const json = await response.json();
+                  json.indexers.find((job) => job.indexer === 'price').removed = true;
+                  return Response.json(json, { headers: response.headers });
+                };
+                null""");
+        page.awaitText(PRICE + " .tag", "removed from the configuration");
+        assertThat(page.value(isHidden("[aria-label='Trigger price']"))).isEqualTo(true);
+        assertThat(page.value(isHidden("[aria-label='Trigger stock']"))).isEqualTo(false);
+        page.click(PRICE + " .name");
+        page.awaitText("#details [data-fact=Removed]", "no longer in the configuration");
+        assertThat(String.valueOf(page.value("document.querySelector('#details .dialog-actions').innerText")))
+                .contains("Cancel")
+                .doesNotContain("Trigger", "Pause");
+        page.press("Escape");
+
+        assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(false);
+        confirmCancellation();
+        page.awaitText("#toasts", "price: stopping the run on web1");
+    }
+
     @Test
     void silencedProblemStaysVisibleUntilTheSilenceIsEnded() throws Exception {
-        String problem = "#attention-list [data-subject=price]";
+        String problem = PRICE_PROBLEM;
         node.request("price", "t-1");
         node.command("price").exit(1);
         open();

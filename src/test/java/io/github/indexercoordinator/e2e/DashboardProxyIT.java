@@ -70,11 +70,16 @@ final class DashboardProxyIT {
             page.type("not-a-secret");
             page.press("Enter");
             page.awaitText("[data-indexer=price] .badge", "paused");
-            page.awaitText("[data-indexer=price] .why", "disk full \\u202eabc");
+            page.awaitText("[data-subject=price]", "disk full \\u202eabc");
             assertThat(page.value("Boolean(window.wasStale)")).isEqualTo(false);
 
             page.click("[data-indexer=price] .name");
             page.awaitText("#details [data-fact=Command]", "export --password=***");
+            page.click("#details td a");
+            page.awaitText("#run .output", "disk full \\u202eabc");
+            page.reload();
+            page.awaitText("#run [data-fact=Outcome]", "failed");
+            assertThat(page.value("location.pathname")).isEqualTo("/coordinator/");
             assertThat(node.http("GET", "/api/status").body()).doesNotContain("--password");
         } finally {
             nginx.destroy();

@@ -68,11 +68,11 @@ final class IncidentsIT {
 
         assertThat(fleet.get("/api/status")).doesNotContain("SQLSTATE");
         assertThat(fleet.command("status").text()).contains(ERROR);
-        fleet.page.awaitText("[data-indexer=invoices] .why", ERROR);
+        fleet.page.awaitText("#attention-list [data-subject=invoices]", ERROR);
         boolean outputIsRemote = fleet.store.equals("mysql");
         assertThat(problem.remedy().contains("The output is on web2")).isEqualTo(outputIsRemote);
         fleet.page.click("[data-indexer=invoices] .name");
-        fleet.page.awaitText("#details section", outputIsRemote ? "The output is on web2" : ERROR);
+        fleet.page.awaitText("#details section", outputIsRemote ? "it is on web2, which cannot be reached" : ERROR);
         fleet.page.click("#details .dialog-head button");
 
         Files.createFile(fleet.file("fixed"));

@@ -42,6 +42,7 @@ final class DashboardPart implements Bench.Part {
             BrowserPage page = browser.page();
             page.open("http://127.0.0.1:" + site.node("web1").port());
             page.await("document.body.dataset.ready === 'true'");
+            page.click("#feed-box summary");
             trigger(redis, WARMING);
             page.run(LISTEN);
             Used before = Used.by(browser, page);

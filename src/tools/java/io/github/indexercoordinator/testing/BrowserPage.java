@@ -69,6 +69,27 @@ public final class BrowserPage {
         await("document.readyState === 'complete'");
     }
 
+    /** Reloads the page, and returns once the new document has loaded. */
+    public void reload() throws Exception {
+        run("globalThis.beforeReload = true; null");
+        devTools.ask("Page.reload");
+        // An expression that is evaluated while the documents are exchanged is refused.
+        Eventually.eventually("the page has reloaded", LIMIT, () -> {
+            try {
+                return Boolean.TRUE.equals(value("!globalThis.beforeReload && document.readyState === 'complete'"));
+            } catch (AssertionError navigating) {
+                return false;
+            }
+        });
+    }
+
+    /** Saves the page's downloads in a directory. */
+    public void downloadTo(Path directory) {
+        devTools.ask(
+                "Browser.setDownloadBehavior",
+                JsonObject.of("behavior", "allow", "downloadPath", directory.toString()));
+    }
+
     /** The value of an expression, or of the promise that it is. */
     public @Nullable Object value(String expression) {
         JsonObject answer = devTools.ask(
