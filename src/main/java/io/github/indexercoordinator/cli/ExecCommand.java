@@ -5,12 +5,19 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.run.Exec;
+import io.github.indexercoordinator.run.ExecMessages;
 import io.github.indexercoordinator.run.LockTarget;
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.trigger.TriggerSlot;
+import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +39,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = {
             "indexer-coordinator exec [-hqvV] [-c FILE] [--wait[=DURATION]]",
             "         [--conflict-exit-code N] [--all] [--group=GROUP]...",
-            "         JOB... -- COMMAND..."
+            "         [--slot[=DURATION]] JOB... -- COMMAND..."
         },
         description = {
             "Runs a command while holding the locks of jobs. Does not need a node.",
@@ -69,6 +76,26 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     private final WaitOption wait = new WaitOption();
 
     @Option(
+            names = "--slot",
+            arity = "0..1",
+            fallbackValue = "1m",
+            paramLabel = "DURATION",
+            preprocessor = AttachedValue.class,
+            converter = DurationValue.class,
+            description = "Run one job's crontab line once per fleet in each minute, or each DURATION. The other calls"
+                    + " exit 0. Honors pauses, and waits up to an hour for a deployment or a group.")
+    private @Nullable Duration slot;
+
+    @Option(
+            names = "--called-time",
+            hidden = true,
+            description = "When the launcher was called, in seconds since 1970.")
+    private @Nullable Long calledTime;
+
+    @Option(names = "--called-uptime", hidden = true, description = "The same moment, in seconds of the boot clock.")
+    private @Nullable Double calledUptime;
+
+    @Option(
             names = "--conflict-exit-code",
             paramLabel = "N",
             description = "Exit code if the lock is already held. Default: 75, or 124 after --wait.")
@@ -82,8 +109,11 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "Print nothing if the lock is already held or an optional store is down.")
+            description =
+                    "Print nothing if the lock is already held, the slot is skipped or an optional store is down.")
     private boolean quiet;
+
+    private final Memory memory = new Memory();
 
     ExecCommand(CoordinatorCommand root) {
         super(root);
@@ -91,50 +121,99 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        Instant now = Instant.now();
+        Duration uptime = root.host().clock().now();
         Configuration configuration = root.configuration();
-        Exec.Order order = order(configuration);
+        List<String> names = names(configuration);
         if (!Servers.shared(configuration)) {
-            throw new CommandFailure(
-                    ExitCode.CONFIGURATION,
-                    "exec needs a shared lock store, but redis.topology is none; configure Redis or MySQL");
+            throw new CommandFailure(ExitCode.CONFIGURATION, ExecMessages.NO_SHARED_STORE);
         }
         // Checked first, so that a host that cannot run the command does not take the lock.
         Optional<CommandLauncher> launcher =
                 resumed == null ? Optional.of(root.host().launchers().create()) : Optional.empty();
+        if (slot != null && resumed == null) {
+            Duration calledAt = calledUptime == null ? uptime : Duration.ofMillis((long) (1000 * calledUptime));
+            String id = slotId(slot, calledTime == null ? now : Instant.ofEpochSecond(calledTime));
+            return runSlot(configuration, new SlotCall(id, calledAt.plus(BootClock.STEP), ""), launcher);
+        }
+        Exec.Order order = order(configuration, names);
         try (CommandLoop loop = new CommandLoop()) {
-            return loop.await(() -> new ExecSession(
-                            loop,
-                            configuration,
-                            order,
-                            command,
-                            Optional.ofNullable(resumed),
-                            launcher,
-                            root.host().clock(),
-                            this::hint,
-                            this::note)
-                    .run(this::refused));
+            ExecSession session =
+                    loop.await(() -> Future.succeededFuture(session(loop, configuration, order, launcher)));
+            Exec.Result result = loop.await(session::run);
+            return result instanceof Exec.Result.Held held ? refused(held.holder()) : session.exitCode(result);
         }
     }
 
-    private Exec.Order order(Configuration configuration) throws CommandFailure, InterruptedException {
-        if (command.isEmpty()) {
-            throw misused("Missing command: exec JOB... -- COMMAND...");
+    private String slotId(Duration length, Instant called) {
+        try {
+            TriggerSlot chosen = new TriggerSlot(length);
+            SlotWarning.about(chosen, quiet).ifPresent(this::note);
+            return chosen.id(called);
+        } catch (IllegalArgumentException e) {
+            throw misused(String.valueOf(e.getMessage()));
         }
-        List<String> names = names(configuration);
+    }
+
+    private int runSlot(Configuration configuration, SlotCall call, Optional<CommandLauncher> launcher)
+            throws Exception {
+        String job = indexers.get(0);
+        Exec.Order order = Exec.Order.ofSlot(configuration, job, call);
+        try (CommandLoop loop = new CommandLoop()) {
+            return new SlotWait(loop, root.host().clock(), new ExecMessages(List.of(job)), this::hint, this::note)
+                    .run(
+                            () -> session(loop, configuration, order, launcher),
+                            call.calledAt().minus(BootClock.STEP),
+                            patience(),
+                            conflictExitCode(),
+                            () -> recoveryWait(configuration).flatMap(node -> node.refusal(job)));
+        }
+    }
+
+    private ExecSession session(
+            CommandLoop loop, Configuration configuration, Exec.Order order, Optional<CommandLauncher> launcher) {
+        memory.forgetStores();
+        return new ExecSession(
+                loop,
+                configuration,
+                order,
+                command,
+                Optional.ofNullable(resumed),
+                launcher,
+                root.host().clock(),
+                memory,
+                this::hint,
+                this::note);
+    }
+
+    private Exec.Order order(Configuration configuration, List<String> names)
+            throws CommandFailure, InterruptedException {
         LockTarget target = all ? LockTarget.ofAll(configuration) : LockTarget.of(configuration, names);
         RunKind kind = all ? RunKind.DEPLOYMENT : LockTarget.execKind(configuration, names);
         // A resume waits one TTL at most: by then the guard has killed the command.
         Duration patience = resumed == null ? patience() : target.terms().ttl();
-        if (resumed == null && configuration.door().isPresent()) {
-            Path socket = Path.of(configuration.door().get().socket());
-            patience = new RecoveryWait(socket, root.host().clock())
-                    .await(target.named().get(0), patience);
+        Optional<RecoveryWait> recovery = recoveryWait(configuration);
+        if (resumed == null && recovery.isPresent()) {
+            patience = recovery.get().await(target.named().get(0), patience);
         }
         return new Exec.Order(target, patience, patience, RunInfo.exec(configuration.node(), kind), resumed != null);
     }
 
+    private Optional<RecoveryWait> recoveryWait(Configuration configuration) {
+        return configuration
+                .door()
+                .map(door ->
+                        new RecoveryWait(Path.of(door.socket()), root.host().clock()));
+    }
+
     private List<String> names(Configuration configuration) throws CommandFailure {
+        if (command.isEmpty()) {
+            throw misused("Missing command: exec JOB... -- COMMAND...");
+        }
         List<String> names = new ArrayList<>(NamedIndexers.check(indexers, configuration));
+        if (slot != null && (all || !groups.isEmpty() || indexers.size() != 1)) {
+            throw misused("--slot needs exactly one job, without --all or --group: exec --slot JOB -- COMMAND...");
+        }
         NamedIndexers.checkGroups(groups, configuration);
         groups.forEach(group -> names.add(IndexerSettings.lockName(group)));
         if (all) {
@@ -148,6 +227,10 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
 
     private int refused(Holder holder) {
         hint(HolderText.line(holder));
+        return conflictExitCode();
+    }
+
+    private int conflictExitCode() {
         ExitCode usual = patience().isZero() ? ExitCode.HELD : ExitCode.ELAPSED;
         return conflictExitCode == null ? usual.value() : conflictExitCode;
     }
@@ -159,7 +242,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     }
 
     private Duration patience() {
-        return wait.patience().orElse(Duration.ZERO);
+        return wait.patience().orElse(slot == null ? Duration.ZERO : SlotWait.DEFAULT_PATIENCE);
     }
 
     /** Takes all words that are left, untouched, options and a further {@code --} included: somebody else's command line. */

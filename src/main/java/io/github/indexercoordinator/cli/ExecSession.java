@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -14,6 +15,7 @@ import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.notify.PingVerticle;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.Exec.Result;
 import io.github.indexercoordinator.run.ExecMessages;
@@ -22,16 +24,18 @@ import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 
 /** {@code exec} from the connection to the exit code. Used on the command's event loop. */
 final class ExecSession implements Exec.Workload {
     private static final int NOT_STARTED = 127;
+    /** How long the last ping may delay the exit. */
+    private static final Duration PING_PATIENCE = Duration.ofSeconds(30);
 
     private final CommandLoop loop;
     private final Exec.Order order;
@@ -41,9 +45,14 @@ final class ExecSession implements Exec.Workload {
     private final ExecMessages messages;
     private final Servers servers;
     private final Exec exec;
+    private final PingVerticle pings;
+    /** A URL with a variable that only the node has cannot be called from here. */
+    private final List<String> pingWarnings;
+
     private final Consumer<String> hints;
     private final Consumer<String> alarms;
-    private int signalled;
+    private volatile int signalled;
+    private volatile String silence = "";
     private boolean lossReported;
     private String lastWait = "";
 
@@ -63,6 +72,7 @@ final class ExecSession implements Exec.Workload {
             Optional<String> resumed,
             Optional<CommandLauncher> launcher,
             BootClock clock,
+            Memory memory,
             Consumer<String> hints,
             Consumer<String> alarms) {
         this.loop = loop;
@@ -82,48 +92,57 @@ final class ExecSession implements Exec.Workload {
         exec = new Exec(
                 order,
                 host,
-                new Memory(),
+                memory,
                 InstantSource.system(),
                 () -> token.hasNext() ? token.next() : OwnerToken.create(configuration.node(), pid, random),
                 this);
+        pings = new PingVerticle(new LiveConfiguration(configuration), servers.operations());
+        pingWarnings = configuration.warnings().stream()
+                .filter(warning ->
+                        warning.contains(" indexers." + order.target().primary() + ".ping: ")
+                                || warning.contains(" defaults.ping: "))
+                .toList();
         servers.health().onRecovery(() -> loop.hop(exec::renewNow));
     }
 
-    /**
-     * The exit code; fails with a {@link CommandFailure} that says what was wrong.
-     *
-     * @param refused says that somebody else has the lock, and what to end with
-     */
-    Future<Integer> run(ToIntFunction<Holder> refused) {
+    /** Fails with a {@link CommandFailure} if the command cannot be started, or its exit cannot be confirmed. */
+    Future<Result> run() {
         Signals.pass(signal -> loop.hop(() -> {
             signalled = signal.exitCode();
             if (!order.resumes()) { // else who has started the command passes them on, and a wait must not end
                 exec.signal(signal.name());
             }
         }));
-        return servers.fit()
-                .compose(fit -> servers.up().transform(tried -> exec.run()))
-                .transform(ended -> ended.succeeded()
-                        ? exitCode(ended.result(), refused)
-                        : Future.failedFuture(failure(ended.cause())))
+        return loop.vertx()
+                .deployVerticle(pings)
+                .compose(deployment -> servers.fit()
+                        .compose(fit -> servers.up().transform(tried -> exec.run()))
+                        .recover(cause -> Future.failedFuture(failure(cause)))
+                        .eventually(() -> pings.flush(PING_PATIENCE))
+                        .eventually(() -> loop.vertx().undeploy(deployment)))
+                .andThen(ended -> silence = silence())
                 .eventually(servers::close);
     }
 
-    private Future<Integer> exitCode(Result result, ToIntFunction<Holder> refused) {
+    /** The exit code for the last signal that this process has received; 0 if there was none. */
+    int signalled() {
+        return signalled;
+    }
+
+    /** The exit code of a command that has ended, or of a wait that a signal has cancelled. */
+    int exitCode(Result result) throws CommandFailure {
         if (result instanceof Result.Ended ended) {
-            return Future.succeededFuture(ended.leaseLost() ? ExitCode.LOCK_LOST.value() : ended.exitCode());
-        }
-        if (result instanceof Result.Held held) {
-            return Future.succeededFuture(refused.applyAsInt(held.holder()));
+            return ended.leaseLost() ? ExitCode.LOCK_LOST.value() : ended.exitCode();
         }
         if (result instanceof Result.Unanswered unanswered) {
-            String message = unanswered
-                    .reason()
-                    .map(reason -> "no lock store is available: " + reason)
-                    .orElseGet(this::silence);
-            return Future.failedFuture(new CommandFailure(ExitCode.UNAVAILABLE, message));
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE,
+                    unanswered
+                            .reason()
+                            .map(reason -> "no lock store is available: " + reason)
+                            .orElse(silence));
         }
-        return Future.succeededFuture(signalled);
+        return signalled;
     }
 
     private String silence() {
@@ -161,6 +180,17 @@ final class ExecSession implements Exec.Workload {
             lastWait = line;
             hints.accept(line + "; new runs are held back");
         }
+    }
+
+    @Override
+    public void slotRunStarted() {
+        pingWarnings.forEach(warning -> alarms.accept("warning: the ping is not sent: " + warning));
+        pings.started(order.target().primary());
+    }
+
+    @Override
+    public void slotRunEnded(boolean succeeded) {
+        pings.ended(order.target().primary(), succeeded);
     }
 
     @Override

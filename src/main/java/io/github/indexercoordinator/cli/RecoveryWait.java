@@ -43,7 +43,8 @@ record RecoveryWait(Path socket, BootClock clock) {
         return left;
     }
 
-    private Optional<String> refusal(String lock) {
+    /** Why the local node refuses this lock; empty if it does not, or is down. */
+    Optional<String> refusal(String lock) {
         return CompletableFuture.supplyAsync(() -> ask("recovering " + lock))
                 .completeOnTimeout(Optional.empty(), REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join()

@@ -2,13 +2,10 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Purpose;
-import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -76,7 +73,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
         rejectArguments(configuration);
         TriggerRequest request = unchecked.of(NamedIndexers.check(indexers, configuration));
         if (slot != null) {
-            warnAbout(new TriggerSlot(slot));
+            SlotWarning.about(new TriggerSlot(slot), quiet).ifPresent(this::note);
         }
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
@@ -110,15 +107,6 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "unexpected argument \"" + word + "\": jobs take no arguments; define one job per variant");
-        }
-    }
-
-    /** Cron emails every warning, so quiet mode warns only if this particular call is at risk. */
-    private void warnAbout(TriggerSlot chosen) {
-        if (quiet ? chosen.endangers(ZonedDateTime.now(ZoneId.systemDefault())) : !chosen.fitsEveryHour()) {
-            note("warning: a slot of " + TimeText.of(chosen.length())
-                    + " can skip a scheduled run: slots are counted in UTC,"
-                    + " so two cron calls can fall into one slot and the second is skipped; use plain --slot");
         }
     }
 

@@ -11,6 +11,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.StoreHealth;
 import io.github.indexercoordinator.run.LockTarget;
+import io.github.indexercoordinator.run.RunPings;
 import io.github.indexercoordinator.run.WorkHost;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.VertxTimers;
@@ -65,6 +66,7 @@ public final class DoorVerticle extends VerticleBase {
     private final BiFunction<List<String>, Boolean, Future<List<String>>> statusPage;
     private final KnownIndexers known;
     private final CommandLauncher guards;
+    private final RunPings pings;
     private final Set<Visitor> visitors = new LinkedHashSet<>();
     private final Promise<Void> empty = Promise.promise();
     private boolean stopping;
@@ -85,6 +87,7 @@ public final class DoorVerticle extends VerticleBase {
             DoorSettings settings,
             Stores stores,
             CommandLauncher guards,
+            RunPings pings,
             BootClock clock,
             TriggerParser parser,
             TriggerIntake intake,
@@ -94,6 +97,7 @@ public final class DoorVerticle extends VerticleBase {
         this.settings = settings;
         this.stores = stores;
         this.guards = guards;
+        this.pings = pings;
         this.clock = clock;
         this.parser = parser;
         this.intake = intake;
@@ -116,7 +120,7 @@ public final class DoorVerticle extends VerticleBase {
                 task -> context.runOnContext(now -> task.run()));
         HoldFiles files = new HoldFiles(Path.of(place + "-holds"));
         Lifelines lifelines = new Lifelines(Path.of(place + "-lifelines"));
-        SocketLocks locks = new SocketLocks(configuration, host, guards, files);
+        SocketLocks locks = new SocketLocks(configuration, host, guards, pings, files);
         OrphanedHolds orphans = new OrphanedHolds(vertx, clock, lifelines);
         orphans.resumeAll(files, locks);
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
@@ -203,7 +207,7 @@ public final class DoorVerticle extends VerticleBase {
         }
     }
 
-    private IndexerSettings indexer(String name) {
+    IndexerSettings indexer(String name) {
         IndexerSettings settings = configuration.jobs().get(name);
         if (settings == null) {
             throw new IllegalArgumentException(known.unknown(name));

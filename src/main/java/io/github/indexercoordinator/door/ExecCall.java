@@ -11,6 +11,7 @@ import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.ExecMessages;
 import io.github.indexercoordinator.run.LockTarget;
+import io.github.indexercoordinator.run.RunPings;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.util.List;
@@ -31,6 +32,7 @@ final class ExecCall implements Exec.Workload {
     private final ExecMessages messages;
     private final boolean resumes;
     private final CommandLauncher guards;
+    private final RunPings pings;
     private final BootClock clock;
     private final Consumer<String> lines;
     private @Nullable Exec exec;
@@ -48,12 +50,14 @@ final class ExecCall implements Exec.Workload {
             ExecMessages messages,
             boolean resumes,
             CommandLauncher guards,
+            RunPings pings,
             BootClock clock,
             Consumer<String> lines) {
         this.target = target;
         this.messages = messages;
         this.resumes = resumes;
         this.guards = guards;
+        this.pings = pings;
         this.clock = clock;
         this.lines = lines;
         this.guard = new RelayedGuard(lines, clock);
@@ -95,6 +99,16 @@ final class ExecCall implements Exec.Workload {
         }
         guard.attach(run.token(), first, requireNonNull(exec)::signal);
         return guard;
+    }
+
+    @Override
+    public void slotRunStarted() {
+        pings.started(target.primary());
+    }
+
+    @Override
+    public void slotRunEnded(boolean succeeded) {
+        pings.ended(target.primary(), succeeded);
     }
 
     @Override

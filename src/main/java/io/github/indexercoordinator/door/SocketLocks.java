@@ -7,10 +7,13 @@ import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.run.ExecMessages;
 import io.github.indexercoordinator.run.LockTarget;
+import io.github.indexercoordinator.run.RunPings;
 import io.github.indexercoordinator.run.WorkHost;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -32,6 +35,7 @@ final class SocketLocks {
     private final LiveConfiguration configuration;
     private final WorkHost host;
     private final CommandLauncher guards;
+    private final RunPings pings;
     private final HoldFiles files;
     private final SecureRandom random = new SecureRandom();
     private final Set<Exec> active = new HashSet<>();
@@ -43,10 +47,12 @@ final class SocketLocks {
         }
     };
 
-    SocketLocks(LiveConfiguration configuration, WorkHost host, CommandLauncher guards, HoldFiles files) {
+    SocketLocks(
+            LiveConfiguration configuration, WorkHost host, CommandLauncher guards, RunPings pings, HoldFiles files) {
         this.configuration = configuration;
         this.host = host;
         this.guards = guards;
+        this.pings = pings;
         this.files = files;
     }
 
@@ -81,10 +87,41 @@ final class SocketLocks {
         if (target.locks().stream().anyMatch(LockKeys::isChosen)) {
             throw new IllegalArgumentException("exec accepts only configured jobs and groups");
         }
-        ExecCall call = new ExecCall(target, new ExecMessages(names), resumed.isPresent(), guards, host.clock(), lines);
         Duration patience = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
         RunInfo info = RunInfo.exec(node(), LockTarget.execKind(configuration.current(), names));
         Exec.Order order = new Exec.Order(target, patience, patience, info, resumed.isPresent());
+        return start(order, names, resumed, lines);
+    }
+
+    /** One try of {@code exec --slot}. If it is granted, this holds the locks until the client's command has exited. */
+    ExecCall slot(String job, SlotCall call, Consumer<String> lines) {
+        if (!StoreConnections.shared(configuration.current())) { // Every server would win the slot.
+            throw new IllegalArgumentException(ExecMessages.NO_SHARED_STORE);
+        }
+        return start(Exec.Order.ofSlot(configuration.current(), job, call), List.of(job), Optional.empty(), lines);
+    }
+
+    /** Continues an {@code exec --slot} that this user has started through an earlier process of this node. */
+    ExecCall resumeSlot(String job, String token, String user, Consumer<String> lines) {
+        if (!OwnerToken.node(token).equals(Optional.of(node()))) {
+            throw new IllegalArgumentException("that run was not started on this node");
+        }
+        List<String> names = List.of(job);
+        LockTarget target = target(names);
+        Duration ttl = target.terms().ttl();
+        Exec.Order order = new Exec.Order(
+                target,
+                ttl,
+                ttl,
+                RunInfo.exec(node()),
+                /* resumes= */ true,
+                Optional.of(new Exec.Slot(SlotCall.resumedBy(user), List.of())));
+        return start(order, names, Optional.of(token), lines);
+    }
+
+    private ExecCall start(Exec.Order order, List<String> names, Optional<String> resumed, Consumer<String> lines) {
+        ExecCall call = new ExecCall(
+                order.target(), new ExecMessages(names), order.resumes(), guards, pings, host.clock(), lines);
         Exec exec = create(order, () -> resumed.orElseGet(this::newToken), call);
         track(exec, call.take(exec));
         return call;

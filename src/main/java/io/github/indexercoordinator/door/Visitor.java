@@ -3,7 +3,10 @@ package io.github.indexercoordinator.door;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.run.Exec.Result;
+import io.github.indexercoordinator.run.ExecMessages;
+import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.TriggerDecisions;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
@@ -14,10 +17,12 @@ import io.vertx.core.parsetools.RecordParser;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One program that is connected: each line it sends is answered by one, in their order. Used from the door's context. */
@@ -122,6 +127,8 @@ final class Visitor {
                 }
                 case "exec" -> exec(List.of(rest.split("\\s+")), Optional.empty());
                 case "resume" -> resume(List.of(rest.split("\\s+")));
+                case "slot" -> slot(List.of(rest.split("\\s+")));
+                case "resume-slot" -> resumeSlot(List.of(rest.split("\\s+")));
                 case "trigger" -> trigger(List.of(rest.split("\\s+")));
                 case "recovering" ->
                     Future.succeededFuture(door.restartWait(rest)
@@ -186,12 +193,55 @@ final class Visitor {
 
     /** Answered when the command has ended. Until then each line here is for its guard, or from it. */
     private Future<String> exec(List<String> names, Optional<String> resumed) {
-        ExecCall asked =
-                locks.exec(names, resumed, line -> socket.write(line + "\n").onFailure(gone -> {}));
+        return relay(locks.exec(names, resumed, this::send), Visitor::refused);
+    }
+
+    private Future<String> relay(ExecCall asked, Function<Result, String> refusal) {
         call = asked;
         return asked.result()
-                .map(result -> result instanceof Result.Ended ? OK : refused(result))
+                .map(result -> result instanceof Result.Ended ? OK : refusal.apply(result))
                 .onComplete(over -> call = null);
+    }
+
+    private void send(String line) {
+        socket.write(line + "\n").onFailure(gone -> {});
+    }
+
+    /** One try of {@code exec --slot}. The client repeats the same line for as long as it waits. */
+    private Future<String> slot(List<String> words) {
+        if (words.size() != 4) {
+            return Future.failedFuture("usage: slot SECONDS UNIX_TIME UPTIME JOB");
+        }
+        String id = new TriggerSlot(Duration.ofSeconds(Long.parseLong(words.get(0))))
+                .id(Instant.ofEpochSecond(Long.parseLong(words.get(1))));
+        Duration calledAt = Duration.ofMillis((long) (1000 * Double.parseDouble(words.get(2))));
+        String job = door.indexer(words.get(3)).id();
+        ExecCall asked = locks.slot(job, new SlotCall(id, calledAt.plus(BootClock.STEP), user), this::send);
+        return relay(asked, result -> slotRefused(result, new ExecMessages(List.of(job))));
+    }
+
+    private static String slotRefused(Result why, ExecMessages messages) {
+        if (why instanceof Result.SlotRefused refused) {
+            String verdict =
+                    switch (refused.kind()) {
+                        case WAITS -> "wait";
+                        case COVERED, PAUSED -> "skipped";
+                        case SETTLED, GRANTED, GIVEN_UP -> "cancelled";
+                    };
+            return verdict + " " + messages.slotRefused(refused);
+        }
+        if (why instanceof Result.Unanswered unanswered && unanswered.reason().isPresent()) {
+            return "wait " + messages.about(unanswered.reason().get());
+        }
+        return refused(why);
+    }
+
+    private Future<String> resumeSlot(List<String> words) {
+        return words.size() == 2
+                ? relay(
+                        locks.resumeSlot(door.indexer(words.get(1)).id(), words.get(0), user, this::send),
+                        Visitor::refused)
+                : Future.failedFuture("usage: resume-slot OWNER JOB");
     }
 
     /** The same for a command that an earlier node has kept the locks for: they are its user's, who could as well end it. */

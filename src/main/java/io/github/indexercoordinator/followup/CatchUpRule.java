@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
@@ -50,6 +51,7 @@ final class CatchUpRule {
                 .filter(slot -> slot.isAfter(baseline(ledger, now).since()))
                 .filter(slot -> slot.toEpochMilli() * 1000 > ledger.pause().until())
                 .filter(slot -> !ledger.ids().containsKey(TriggerRequest.key(SLOT.id(slot))))
+                .filter(slot -> !SlotCall.hasTaken(ledger, SLOT.id(slot)))
                 .filter(slot -> FollowUp.catchUpOf(slot).neededIn(ledger))
                 .map(slot -> Trigger.followingUp(job.name(), SLOT.id(slot), FollowUp.catchUpOf(slot)));
     }

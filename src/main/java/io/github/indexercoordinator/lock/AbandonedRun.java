@@ -5,14 +5,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The job's newest run that was interrupted and not repeated because of {@code onInterrupt: fail}. The record outlasts
- * later runs, because they do not complete its work.
+ * The job's newest run that was interrupted and not repeated because of {@code onInterrupt: fail} or {@code exec
+ * --slot}. The record outlasts later runs, because they do not complete its work.
  *
  * @param at when it was abandoned
  * @param startedAt when it started, in milliseconds since 1970
  * @param nextWasQueued whether the following run had been requested by then
+ * @param byExec whether it was an {@code exec --slot}
  */
-public record AbandonedRun(String node, String runId, Instant at, long startedAt, boolean nextWasQueued) {
+public record AbandonedRun(
+        String node, String runId, Instant at, long startedAt, boolean nextWasQueued, boolean byExec) {
     /** Empty if the run turned out to have completed. */
     private static final LedgerField<Optional<AbandonedRun>> FIELD = new LedgerField<>(
             "abandoned",
@@ -29,7 +31,12 @@ public record AbandonedRun(String node, String runId, Instant at, long startedAt
         }
         // Earlier releases record only the failure.
         return Optional.of(new AbandonedRun(
-                failure.node(), failure.runId(), Instant.ofEpochMilli(failure.since()), 0, /* nextWasQueued= */ false));
+                failure.node(),
+                failure.runId(),
+                Instant.ofEpochMilli(failure.since()),
+                0,
+                /* nextWasQueued= */ false,
+                /* byExec= */ false));
     }
 
     /** Whether no later run replaces it. A run that was queued already does not: nobody had seen the interruption. */
@@ -50,7 +57,8 @@ public record AbandonedRun(String node, String runId, Instant at, long startedAt
                 OwnerToken.runId(run.token()),
                 recorded.map(AbandonedRun::at).orElse(Instant.ofEpochMilli(at)),
                 run.info().startedAt(),
-                ledger.wanted() > run.fence());
+                ledger.wanted() > run.fence(),
+                SlotRun.is(ledger, run.fence()));
         return ledger.with(FIELD, run.fence(), Optional.of(abandoned));
     }
 
@@ -61,7 +69,17 @@ public record AbandonedRun(String node, String runId, Instant at, long startedAt
 
     private JsonObject toJson() {
         return JsonObject.of(
-                "node", node, "run", runId, "at", at.toEpochMilli(), "startedAt", startedAt, "queued", nextWasQueued);
+                        "node",
+                        node,
+                        "run",
+                        runId,
+                        "at",
+                        at.toEpochMilli(),
+                        "startedAt",
+                        startedAt,
+                        "queued",
+                        nextWasQueued)
+                .put("exec", byExec);
     }
 
     private static AbandonedRun fromJson(JsonObject json) {
@@ -70,6 +88,7 @@ public record AbandonedRun(String node, String runId, Instant at, long startedAt
                 json.getString("run", ""),
                 Instant.ofEpochMilli(json.getLong("at")),
                 json.getLong("startedAt"),
-                json.getBoolean("queued"));
+                json.getBoolean("queued"),
+                json.getBoolean("exec", false));
     }
 }

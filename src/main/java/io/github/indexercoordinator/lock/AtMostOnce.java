@@ -23,7 +23,8 @@ public final class AtMostOnce {
 
     /** Whether the job is failing, and its latest failure is an abandoned run. */
     public static boolean lastFailureWasAbandoned(Ledger ledger) {
-        return ledger.last().info().failures().error().equals(ERROR);
+        String error = ledger.last().info().failures().error();
+        return error.equals(ERROR) || error.equals(SlotRun.ERROR);
     }
 
     /** Marks the run that this ledger grants. */
@@ -43,6 +44,7 @@ public final class AtMostOnce {
     static Ledger hideMark(Ledger ledger) {
         Map<String, LedgerField.Stored> fields = new HashMap<>(ledger.fields());
         fields.remove(MARK.name());
+        fields.remove(SlotRun.MARK.name());
         return new Ledger(
                 ledger.last(), ledger.wanted(), ledger.settled(), ledger.next(), ledger.pause(), ledger.ids(), fields);
     }
@@ -62,7 +64,8 @@ public final class AtMostOnce {
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
         return unsettledMark(ledger)
                 .filter(mark -> !locks.jobTaken() && !mark.value().equals(token))
-                .map(mark -> abandonMarked(ledger, mark, locks.clock() / 1000));
+                .map(mark -> abandonMarked(ledger, mark, locks.clock() / 1000))
+                .or(() -> SlotRun.abandonExpired(ledger, locks, token));
     }
 
     private static Ledger abandonMarked(Ledger ledger, Tagged<String> mark, long now) {

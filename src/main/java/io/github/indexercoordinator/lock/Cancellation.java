@@ -34,7 +34,9 @@ public record Cancellation(long above, String by) {
         boolean pending = upTo > ledger.settled();
         Ledger settled =
                 pending ? ledger.cancelledUpTo(upTo).with(FIELD, upTo, new Cancellation(ledger.settled(), by)) : ledger;
-        return pending || DroppedTrigger.outstanding(ledger).isPresent()
+        return pending
+                        || DroppedTrigger.outstanding(ledger).isPresent()
+                        || WaitingCalls.outstanding(ledger).isPresent()
                 ? settled.withNewest(TIME, clock, Instant.ofEpochMilli(clock / 1000))
                 : ledger;
     }

@@ -107,7 +107,7 @@ public final class Decision {
         Ledger.Request newest = ledger.next();
         Optional<Ledger.Request> unsettled = Optional.empty();
         for (TriggerRequest trigger : triggers) {
-            long want = want(ledger, trigger, running, locks, terms);
+            long want = isTakenByExec(ledger, trigger) ? 0 : want(ledger, trigger, running, locks, terms);
             // A retry keeps the id of the failed run's trigger, and is not a duplicate of it.
             if (trigger.id().isPresent()
                     && want > 0
@@ -168,8 +168,14 @@ public final class Decision {
                 : new Answer(Kind.WAITS, ledger, false, List.of());
     }
 
-    private static boolean begun(Ledger ledger, String token) {
+    static boolean begun(Ledger ledger, String token) {
         return ledger.last().token().equals(token) && ledger.last().info().endedAt() == 0;
+    }
+
+    /** A slot has one run, whether a trigger or an {@code exec --slot} came first. */
+    private static boolean isTakenByExec(Ledger ledger, TriggerRequest trigger) {
+        return trigger.followUp().isEmpty()
+                && trigger.id().filter(id -> SlotCall.hasTaken(ledger, id)).isPresent();
     }
 
     private static Ledger acceptFollowUps(Ledger ledger, List<TriggerRequest> triggers) {

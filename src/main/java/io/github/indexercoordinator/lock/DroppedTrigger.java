@@ -25,7 +25,8 @@ public final class DroppedTrigger {
         return ledger.withNewest(FIELD, clock, Instant.ofEpochMilli(at));
     }
 
-    private static long settledUntil(Ledger ledger) {
+    /** The time up to which a run or a {@code cancel} has answered what was due, in milliseconds since 1970. */
+    static long settledUntil(Ledger ledger) {
         return Math.max(
                 RunStats.of(ledger).startedAt(), Cancellation.lastTime(ledger).toEpochMilli());
     }

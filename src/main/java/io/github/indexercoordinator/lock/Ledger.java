@@ -124,7 +124,8 @@ public record Ledger(
         if (known.fence() == 0
                 && known.wanted == 0
                 && known.pause.number() == 0
-                && DroppedTrigger.outstanding(known).isEmpty()) {
+                && DroppedTrigger.outstanding(known).isEmpty()
+                && WaitingCalls.outstanding(known).isEmpty()) {
             return false; // Without a run or a pause, an operator may have deleted the ledger on purpose.
         }
         return fence() < known.fence()

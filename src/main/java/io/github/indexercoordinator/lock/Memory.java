@@ -52,6 +52,12 @@ public final class Memory {
                 .orElse(ledger.fence());
     }
 
+    /** Drops the replies of store connections that have been closed. */
+    public void forgetStores() {
+        answers.clear();
+        readAt = null;
+    }
+
     void learn(Ledger shown) {
         ledger = ledger.join(shown);
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.door.DoorVerticle;
+import io.github.indexercoordinator.run.RunPings;
 import io.github.indexercoordinator.status.NodeStatus;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Context;
@@ -35,7 +36,7 @@ final class LocalSocket {
     }
 
     /** @param nodeContext on which triggers are passed to the node */
-    Future<?> listen(TriggerSources triggers, NodeStatus status, Context nodeContext) {
+    Future<?> listen(TriggerSources triggers, NodeStatus status, RunPings pings, Context nodeContext) {
         HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
                 ? new SocketPage(status, live.redactor(), vertx)
                 : host.statusPage();
@@ -44,6 +45,7 @@ final class LocalSocket {
                 settings,
                 new DoorVerticle.Stores(stores().locks(), stores().health(), stores().sessions(host.clock())),
                 host.launcher(),
+                pings,
                 host.clock(),
                 triggers.parser(),
                 triggers.newIntake(),

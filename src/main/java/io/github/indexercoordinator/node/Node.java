@@ -64,7 +64,7 @@ final class Node implements StoreHealth.Listener {
     private final LiveConfiguration live;
     private final HostResources host;
     private final NodeMetrics metrics;
-    private final PingVerticle pings;
+    final PingVerticle pings;
     private final FailedRuns failedRuns;
     /** The stores connect on their own threads, and may report a change before the constructor has finished. */
     private final Promise<Void> constructed = Promise.promise();

@@ -11,7 +11,9 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.fleet.PingFailure;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.run.RunPings;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -27,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Calls a job's {@code ping} URL when this node starts a run, and again when the run has its final outcome. */
-public final class PingVerticle extends VerticleBase implements EventPublisher {
+public final class PingVerticle extends VerticleBase implements EventPublisher, RunPings {
     private static final Logger LOG = LoggerFactory.getLogger(PingVerticle.class);
     /** healthchecks.io answers an unknown check with status 200 and this text. */
     private static final String UNKNOWN_CHECK = "(not found)";
@@ -51,15 +53,25 @@ public final class PingVerticle extends VerticleBase implements EventPublisher {
     @Override
     public void publish(CoordinatorEvent event, boolean announced) {
         if (event instanceof LockWon won && won.run().kind() == RunKind.JOB) {
-            ping(won.indexerId(), "/start");
+            started(won.indexerId());
         } else if (event instanceof Released released
                 && released.run().kind() == RunKind.JOB
                 && released.retryIn().isEmpty()
                 && !released.awaitsRepeat()) {
-            ping(released.indexerId(), released.succeeded() ? "" : "/fail");
+            ended(released.indexerId(), released.succeeded());
         } else if (event instanceof CoordinatorEvent.Skipped skipped && skipped.reason() == SkipReason.GIVEN_UP) {
             ping(skipped.indexerId(), "/fail"); // The run's own node has died.
         }
+    }
+
+    @Override
+    public void started(String job) {
+        ping(job, "/start");
+    }
+
+    @Override
+    public void ended(String job, boolean succeeded) {
+        ping(job, succeeded ? "" : "/fail");
     }
 
     private void ping(String job, String suffix) {
@@ -74,9 +86,18 @@ public final class PingVerticle extends VerticleBase implements EventPublisher {
 
     @Override
     public Future<?> stop() {
-        return Future.join(
-                        pingsByJob.values().stream().map(pings -> pings.sending).toList())
-                .timeout(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        return flush(STOP_LIMIT);
+    }
+
+    /** Completes when the pings so far have been sent or given up, or after this time. Never fails. */
+    public Future<?> flush(Duration limit) {
+        Promise<Void> queued = Promise.promise();
+        context.runOnContext(now -> queued.complete());
+        return queued.future()
+                .compose(now -> Future.join(pingsByJob.values().stream()
+                                .map(pings -> pings.sending)
+                                .toList())
+                        .timeout(limit.toMillis(), TimeUnit.MILLISECONDS))
                 .otherwiseEmpty();
     }
 

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.LockOperations.Changed;
 import io.github.indexercoordinator.lock.LockOperations.Revocation;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.lock.WaitingCalls;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +68,7 @@ public record Canceller(LockOperations locks, Revoker revoker) {
                 !running && !trigger && Retry.outstanding(before.ledger()).isPresent();
         return new Result(
                 stopped,
-                trigger,
+                trigger || WaitingCalls.outstanding(before.ledger()).isPresent(),
                 retry,
                 DroppedTrigger.outstanding(before.ledger()).isPresent(),
                 holder.filter(held -> !held.revoked()),

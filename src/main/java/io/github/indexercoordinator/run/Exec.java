@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.run;
 
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunKind;
@@ -8,19 +11,26 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
+import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.Dependents;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.LockWaiter;
 import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.lock.RaceOutcome;
+import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SlotCall;
+import io.github.indexercoordinator.lock.SlotRun;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -53,6 +63,7 @@ public final class Exec implements Lease.Listener {
     private final Optional<DeploymentReservation> reservation;
     private final Promise<Result> result = Promise.promise();
     private @Nullable LeasedWork work;
+    private boolean slotRun;
     private boolean leaseLost;
     private boolean cancelled;
     private boolean racing;
@@ -67,8 +78,43 @@ public final class Exec implements Lease.Listener {
      * @param patience how long to wait for them
      * @param silence how long to keep waiting while the lock stores are down
      * @param resumes whether to continue the run that an earlier process started under the first token
+     * @param slot present for {@code exec --slot}
      */
-    public record Order(LockTarget target, Duration patience, Duration silence, RunInfo info, boolean resumes) {}
+    public record Order(
+            LockTarget target,
+            Duration patience,
+            Duration silence,
+            RunInfo info,
+            boolean resumes,
+            Optional<Slot> slot) {
+        /** As long as a trigger waits for the lock stores. */
+        private static final Duration SLOT_STORE_PATIENCE = Duration.ofSeconds(2);
+
+        public Order(LockTarget target, Duration patience, Duration silence, RunInfo info, boolean resumes) {
+            this(target, patience, silence, info, resumes, Optional.empty());
+        }
+
+        /**
+         * One try of an {@code exec --slot}. It does not wait for the locks: many calls can pile up, so each repeats its
+         * request instead, and holds no connection in between.
+         */
+        public static Order ofSlot(Configuration configuration, String job, SlotCall call) {
+            Slot slot = new Slot(
+                    call,
+                    Reservation.yieldedToBy(
+                            requireNonNull(configuration.indexers().get(job))));
+            return new Order(
+                    LockTarget.of(configuration, List.of(job)),
+                    SLOT_STORE_PATIENCE,
+                    SLOT_STORE_PATIENCE,
+                    RunInfo.exec(configuration.node()),
+                    /* resumes= */ false,
+                    Optional.of(slot));
+        }
+    }
+
+    /** @param yieldsTo the locks that hold the call back, as they would hold back the job's run */
+    public record Slot(SlotCall call, List<String> yieldsTo) {}
 
     /** What runs under the locks. */
     public interface Workload {
@@ -91,6 +137,12 @@ public final class Exec implements Lease.Listener {
 
         /** Reports that all of the work's processes have exited, before the locks are released. */
         default void exited(Ending ending) {}
+
+        /** Reports that the command of an {@code exec --slot} is about to start. */
+        default void slotRunStarted() {}
+
+        /** Reports the outcome of an {@code exec --slot}, also of one that was resumed. */
+        default void slotRunEnded(boolean succeeded) {}
     }
 
     /** How the request ended. */
@@ -103,6 +155,9 @@ public final class Exec implements Lease.Listener {
 
         /** Too few lock stores can grant a lock. There is a reason if they are up but recovering. */
         record Unanswered(Optional<String> reason) implements Result {}
+
+        /** An {@code exec --slot} did not start, for the reason that {@link SlotCall#decide} has given. */
+        record SlotRefused(Decision.Kind kind, Optional<Holder> holder) implements Result {}
 
         /** The wait was cancelled. */
         record GivenUp() implements Result {}
@@ -131,20 +186,27 @@ public final class Exec implements Lease.Listener {
                         .contains(order.info().kind());
         lockTerms = new LockTerms(
                 locks,
-                yields ? List.of(Deployment.LOCK) : List.of(),
+                order.slot().map(Slot::yieldsTo).orElse(yields ? List.of(Deployment.LOCK) : List.of()),
                 terms.ttl(),
                 terms.heartbeat(),
                 GuardTerm.stoppingTime(terms.killGrace()),
                 /* waitsForExternalLocks= */ true,
                 events);
         waiter = new LockWaiter(host.stores(), terms.ttl());
-        Race.Rule rule = (ledger, asks, sight, token) -> order.resumes()
-                ? Decision.resume(ledger, sight, token)
-                : waiter.decide(ledger, sight, order.info().startedAt(sight.clock() / 1000), token);
+        Race.Rule rule = (ledger, triggers, observed, token) -> decide(ledger, observed, token);
         race = new Race(lockTerms, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
         reservation = order.info().kind() == RunKind.DEPLOYMENT
                 ? Optional.of(new DeploymentReservation(host, tokens.get(), terms.ttl()))
                 : Optional.empty();
+    }
+
+    private Decision.Answer decide(Ledger ledger, LockObservation locks, String token) {
+        RunInfo info = order.info().startedAt(locks.clock() / 1000);
+        if (order.slot().isPresent()) {
+            SlotCall call = order.slot().get().call();
+            return order.resumes() ? call.resume(ledger, locks, token) : call.decide(ledger, locks, info, token);
+        }
+        return order.resumes() ? Decision.resume(ledger, locks, token) : waiter.decide(ledger, locks, info, token);
     }
 
     /**
@@ -223,7 +285,9 @@ public final class Exec implements Lease.Listener {
     private void refused(RaceOutcome.Refused outcome) {
         lastResponse = host.clock().now();
         Duration left = timeUntil(deadline);
-        if (waiter.yielding()) {
+        if (order.slot().isPresent() && !order.resumes()) {
+            result.tryComplete(new Result.SlotRefused(outcome.answer().kind(), outcome.holder()));
+        } else if (waiter.yielding()) {
             retryIn(nextFastPoll()); // even past the deadline, because a lock without a holder is never refused
         } else if (left.isZero()) {
             giveUp(outcome.holder()
@@ -284,6 +348,7 @@ public final class Exec implements Lease.Listener {
         LeasedWork leased =
                 new LeasedWork(lockTerms, grant, memory, order.target().terms().killGrace(), host, this);
         work = leased;
+        slotRun = SlotRun.is(memory.ledger(), run.fence());
         leased.startRenewing();
         var unused = endReservation();
         if (cancelled) {
@@ -296,6 +361,9 @@ public final class Exec implements Lease.Listener {
                 .map(Member::name)
                 .filter(store -> !stores.contains(store))
                 .forEach(store -> workload.storeMissing(store, stores));
+        if (slotRun && !order.resumes()) {
+            workload.slotRunStarted();
+        }
         Duration begun = host.clock().now().minus(workedBeforeResume(run));
         leased.launch(first -> workload.start(run, first)).onComplete(ending -> {
             if (ending.succeeded()) {
@@ -336,8 +404,23 @@ public final class Exec implements Lease.Listener {
             RunOutcome outcome = RunOutcome.of(over.info().outcome());
             CoordinatorEvent event = events.released(
                     over, leased.stores(), outcome, exit, worked, worked, Optional.empty(), leased.killedChildren());
-            return leased.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
+            if (!slotRun || over.info().neverStarted()) {
+                return leased.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
+            }
+            workload.slotRunEnded(outcome == RunOutcome.SUCCEEDED);
+            return leased.release(
+                    over, ledger -> slotRunEnded(ledger, over, outcome), events.announcement(over, event));
         });
+    }
+
+    private Ledger slotRunEnded(Ledger ledger, LastRun over, RunOutcome outcome) {
+        if (!outcome.completed()) {
+            return SlotRun.abandon(ledger, over, over.info().endedAt());
+        }
+        Ledger ended = AbandonedRun.withdraw(ledger, over.fence()).ended(over, /* completed= */ false);
+        return outcome == RunOutcome.SUCCEEDED
+                ? Dependents.recordSuccess(ended, over.fence(), order.target().dependents())
+                : ended;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.run;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NodeSelector;
@@ -26,7 +27,7 @@ public record JobPeers(
     public static JobPeers of(LiveConfiguration live, Supplier<Future<List<String>>> liveNodes) {
         RunSlots slots = new RunSlots(() -> live.current().maxRuns());
         live.onChange(next -> slots.assignFreeSlots());
-        return new JobPeers(slots, upstream -> dependents(live, upstream), liveNodes);
+        return new JobPeers(slots, upstream -> dependents(live.current(), upstream), liveNodes);
     }
 
     /** False only if none of these nodes is up. Never fails. */
@@ -37,8 +38,8 @@ public record JobPeers(
                 .otherwise(true);
     }
 
-    private static List<String> dependents(LiveConfiguration live, String upstream) {
-        return live.jobs().values().stream()
+    static List<String> dependents(Configuration configuration, String upstream) {
+        return configuration.indexers().values().stream()
                 .filter(job -> job.policy().after().contains(upstream))
                 .map(IndexerSettings::id)
                 .toList();

@@ -245,7 +245,7 @@ public final class JobWorker {
     private void reportGivenUp(Answer answer) {
         RunInfo last = answer.ledger().last().info();
         String cause = AtMostOnce.lastFailureWasAbandoned(answer.ledger())
-                ? "it was interrupted and has onInterrupt: fail; check what it completed"
+                ? "it was interrupted and has onInterrupt: fail, or ran under exec --slot; check what it completed"
                 : "three times in a row its node died or could not confirm that it had exited; find the cause";
         LOG.atError()
                 .addKeyValue("indexer", id)

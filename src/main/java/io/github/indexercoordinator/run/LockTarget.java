@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * @param lockKey the Redis key of the first {@linkplain #named named} lock
  * @param groupMembers the jobs of each group among the locks
  * @param successCodes those of the first named job; they apply only to an {@code exec} of that job alone
+ * @param dependents the jobs that run after the first named job; only an {@code exec --slot} triggers them
  */
 public record LockTarget(
         List<String> locks,
@@ -39,7 +40,8 @@ public record LockTarget(
         LeaseTerms terms,
         Duration waitForChildren,
         Map<String, List<String>> groupMembers,
-        List<Integer> successCodes) {
+        List<Integer> successCodes,
+        List<String> dependents) {
     private static final Pattern APPLICATION_NAME = Pattern.compile("[!-~]{1," + Limits.LOCK_NAME_CHARACTERS + "}");
 
     /** Durations that are only valid together. */
@@ -92,7 +94,8 @@ public record LockTarget(
                 Optional.ofNullable(configuration.indexers().get(names.get(0)))
                         .map(IndexerSettings::policy)
                         .orElse(JobPolicy.DEFAULT)
-                        .successCodes());
+                        .successCodes(),
+                JobPeers.dependents(configuration, names.get(0)));
     }
 
     /** The locks of {@code exec --all}. The configuration must have a job. */
@@ -101,7 +104,7 @@ public record LockTarget(
         List<String> locks =
                 Stream.concat(Stream.of(Deployment.LOCK), jobs.locks.stream()).toList();
         return new LockTarget(
-                locks, jobs.lockKey, jobs.terms, jobs.waitForChildren, jobs.groupMembers, jobs.successCodes);
+                locks, jobs.lockKey, jobs.terms, jobs.waitForChildren, jobs.groupMembers, jobs.successCodes, List.of());
     }
 
     /** The kind of an {@code exec} with these job names and {@code group.NAME}s. */

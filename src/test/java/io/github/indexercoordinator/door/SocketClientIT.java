@@ -79,6 +79,23 @@ final class SocketClientIT {
                 .isEqualTo(new Call("trigger 600 a b", 0, ""));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            exec -q --slot a -- x           | error unknown request "slot"    | 78  | no java
+            exec -q --slot a -- x           | silent no lock store responds   | 69  | no lock store responds
+            exec -q --slot a -- x           | cancelled a: cancelled          | 76  | a: cancelled
+            exec -q --wait=0s --slot a -- x | wait a: blocked                 | 75  | was not started
+            exec --slot a -- x              | skipped a: paused               | 0   | a: paused
+            """)
+    void slotHasItsOwnRequestWhichAnOlderNodeRejects(String arguments, String reply, int exitCode, String message)
+            throws Exception {
+        Call call = call("door: { socket: %s }", arguments, reply);
+
+        assertThat(call.request()).matches("slot 60 \\d+ [\\d.]+ a");
+        assertThat(call.output()).contains(message).hasLineCount(1);
+        assertThat(call.exitCode()).isEqualTo(exitCode);
+    }
+
     @Test
     void fallbackReusesTheTriggerId() throws Exception {
         Path java = Files.createDirectories(installed("bin")).resolve("java");

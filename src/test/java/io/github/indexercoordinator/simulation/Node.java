@@ -210,7 +210,7 @@ final class Node {
         int now = life;
         IndexerSettings terms = settings(indexer);
         LockTarget target = new LockTarget(
-                terms.lockNames(), "", LockTarget.LeaseTerms.of(terms), Duration.ZERO, Map.of(), List.of(0));
+                terms.lockNames(), "", LockTarget.LeaseTerms.of(terms), Duration.ZERO, Map.of(), List.of(0), List.of());
         Duration patience = Duration.ofSeconds(20);
         new Exec(
                         new Exec.Order(target, patience, patience, RunInfo.exec("n" + id), resumed.isPresent()),

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.lock.Memory;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.records.SharedRecords;
 import io.github.indexercoordinator.run.Canceller;
 import io.github.indexercoordinator.run.Exec;
@@ -19,6 +20,7 @@ import io.github.indexercoordinator.run.LockTarget;
 import io.github.indexercoordinator.run.Revoker;
 import io.github.indexercoordinator.run.WorkHost;
 import io.github.indexercoordinator.time.Timers;
+import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,8 +131,24 @@ public final class ObservedFleet {
         Configuration configuration = live.current();
         List<String> jobs = List.of(names);
         return jobs.equals(List.of("--all"))
-                ? new ExecProcess(LockTarget.ofAll(configuration), RunKind.DEPLOYMENT)
-                : new ExecProcess(LockTarget.of(configuration, jobs), LockTarget.execKind(configuration, jobs));
+                ? new ExecProcess(order(LockTarget.ofAll(configuration), RunKind.DEPLOYMENT))
+                : new ExecProcess(order(LockTarget.of(configuration, jobs), LockTarget.execKind(configuration, jobs)));
+    }
+
+    private static Exec.Order order(LockTarget target, RunKind kind) {
+        Duration wait = Duration.ofMinutes(20);
+        return new Exec.Order(target, wait, wait, RunInfo.exec("shell", kind), /* resumes= */ false);
+    }
+
+    /** An {@code exec --slot} that is called now. Pass it to {@link #attempt} for each of its tries. */
+    public SlotCall slotCall() {
+        String id = new TriggerSlot(Duration.ofMinutes(1)).id(fleet.wallClock().instant());
+        return new SlotCall(id, fleet.time().now(), "");
+    }
+
+    @CanIgnoreReturnValue
+    public ExecProcess attempt(String job, SlotCall call) {
+        return new ExecProcess(Exec.Order.ofSlot(live.current(), job, call));
     }
 
     /** An {@code exec} whose command runs until the test ends it, or until its lease is lost. */
@@ -139,15 +157,15 @@ public final class ObservedFleet {
         private final Future<Exec.Result> result;
         private boolean killed;
 
-        private ExecProcess(LockTarget target, RunKind kind) {
+        private ExecProcess(Exec.Order order) {
+            LockTarget target = order.target();
             ScriptedLauncher launcher = new ScriptedLauncher();
             launcher.working(command -> {
                 commands.add(command);
                 command.stopped().onSuccess(stopped -> command.ended(143));
             });
-            Duration wait = Duration.ofMinutes(20);
             result = new Exec(
-                            new Exec.Order(target, wait, wait, RunInfo.exec("shell", kind), /* resumes= */ false),
+                            order,
                             new WorkHost(
                                     fleet.operations().stores(),
                                     Optional.empty(),

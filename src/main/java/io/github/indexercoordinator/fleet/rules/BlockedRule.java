@@ -8,6 +8,7 @@ import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.Suspensions;
+import io.github.indexercoordinator.lock.WaitingCalls;
 import io.github.indexercoordinator.lock.mysql.MysqlLockStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +46,16 @@ final class BlockedRule extends JobRule {
     /** The start of a wait that has lasted too long. Pauses do not count. */
     private static Optional<Instant> longWait(JobStatus job, FleetSnapshot fleet) {
         Ledger ledger = job.lock().ledger();
+        return pendingSince(job, fleet)
+                .or(() -> WaitingCalls.outstanding(ledger)
+                        .filter(calls -> !job.readAt().isAfter(calls.expiresAt()))
+                        .map(WaitingCalls::since))
+                .filter(since ->
+                        job.readAt().isAfter(Suspensions.pausesIn(ledger).deadline(since, LONGEST_WAIT)));
+    }
+
+    private static Optional<Instant> pendingSince(JobStatus job, FleetSnapshot fleet) {
+        Ledger ledger = job.lock().ledger();
         // The wait of a run that died with its node is counted from its start, so it needs a blocker as evidence.
         boolean awaitsTakeover =
                 ledger.last().tries() > 0 && ledger.last().info().endedAt() == 0;
@@ -53,9 +64,7 @@ final class BlockedRule extends JobRule {
                 || (awaitsTakeover && new Blockers(fleet).of(job).isEmpty())) {
             return Optional.empty();
         }
-        return ledger.waitingSince()
-                .filter(since ->
-                        job.readAt().isAfter(Suspensions.pausesIn(ledger).deadline(since, LONGEST_WAIT)));
+        return ledger.waitingSince();
     }
 
     private Problem waitsTooLong(JobStatus job, Instant since, FleetSnapshot fleet) {

@@ -43,12 +43,13 @@ final class InterruptedRule extends JobRule {
     }
 
     private Problem abandoned(JobStatus job, AbandonedRun run) {
+        String cause = run.byExec() ? "exec --slot" : "onInterrupt: fail";
+        String rerun = run.byExec() ? "run its crontab line" : "indexer-coordinator trigger " + job.name();
         return Problem.critical(
                         kind(),
                         job.name(),
-                        job.name() + " was interrupted on " + run.node() + " and is not repeated (onInterrupt: fail)",
-                        "Check what run " + run.runId()
-                                + " completed. To run the job again: indexer-coordinator trigger " + job.name())
+                        job.name() + " was interrupted on " + run.node() + " and is not repeated (" + cause + ")",
+                        "Check what run " + run.runId() + " completed. To run the job again: " + rerun)
                 .withSince(run.at());
     }
 }

@@ -6,12 +6,14 @@ import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Suspensions;
+import io.github.indexercoordinator.lock.WaitingCalls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A pause or a store outage has dropped a trigger, and the job has not run since. */
+/** A pause or a store outage has dropped a trigger, or an {@code exec --slot} never started, and no run has followed. */
 public final class MissedRunRule extends JobRule {
     /** How long a trigger that an outage has dropped is shown. */
     public static final Duration SHOWN_FOR = Duration.ofHours(24);
@@ -26,10 +28,25 @@ public final class MissedRunRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
+        Optional<WaitingCalls> gone = WaitingCalls.outstanding(job.lock().ledger())
+                .filter(calls -> job.readAt().isAfter(calls.expiresAt()));
+        if (gone.isPresent()) {
+            findings.report(neverStarted(job, gone.get()));
+            return;
+        }
         DroppedTrigger.outstanding(job.lock().ledger())
                 .ifPresentOrElse(
                         at -> findings.report(droppedByPause(job, at, fleet.at())),
                         () -> checkOutage(job, fleet, findings));
+    }
+
+    private Problem neverStarted(JobStatus job, WaitingCalls calls) {
+        return Problem.warning(
+                        kind(),
+                        job.name(),
+                        job.name() + " missed a run: exec --slot gave up or was killed while it waited",
+                        "Run its crontab line. To dismiss this: indexer-coordinator cancel " + job.name())
+                .withSince(calls.since());
     }
 
     private Problem droppedByPause(JobStatus job, Instant at, Instant fleetTime) {

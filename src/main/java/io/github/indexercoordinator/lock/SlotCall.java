@@ -1,0 +1,117 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.Decision.Answer;
+import io.github.indexercoordinator.lock.Decision.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One call of {@code exec --slot}, and the rule that decides whether it starts its command. The rule is pure, so a
+ * waiting caller can repeat its request through any process.
+ *
+ * <p>As with a trigger, the ledger maps the slot's id to the time of its first call, and any run that starts at or after
+ * that time covers it. Unlike a trigger, a call never raises {@code wanted}. No node therefore sees a pending run, and
+ * none starts the job's configured command in its place.
+ *
+ * @param slotId the id that {@code trigger --slot} would have
+ * @param calledAt by the boot clock, rounded up
+ * @param user the socket client's user, who may resume the run after a node restart; empty without the socket
+ */
+public record SlotCall(String slotId, Duration calledAt, String user) {
+    /** A call whose command is already running, so that only its user matters. */
+    public static SlotCall resumedBy(String user) {
+        return new SlotCall("", Duration.ZERO, user);
+    }
+
+    /** Whether an {@code exec --slot} has run this slot, or waits to. */
+    public static boolean hasTaken(Ledger ledger, String slotId) {
+        return ledger.ids().containsKey(key(slotId));
+    }
+
+    /** No trigger id has this key, because none contains a line break. */
+    private static String key(String slotId) {
+        return TriggerRequest.key("exec\n" + slotId);
+    }
+
+    /**
+     * Decides the call. The answer is {@code GRANTED}, {@code WAITS}, {@code COVERED} by another run, {@code PAUSED} if
+     * the call is dropped, or {@code SETTLED} if an operator has cancelled it.
+     */
+    public Answer decide(Ledger ledger, LockObservation locks, RunInfo info, String token) {
+        if (Decision.begun(ledger, token)) {
+            return Decision.exec(ledger, locks, info, token);
+        }
+        if (ledger.ids().containsKey(TriggerRequest.key(slotId))) {
+            return refusal(Kind.COVERED, ledger, ledger); // A node has accepted a trigger for this slot.
+        }
+        long want = want(ledger, locks);
+        Ledger informed = remember(ledger, want, locks.clock());
+        if (want / 1000 <= RunStats.of(ledger).startedAt() || isOwnRunActive(ledger, locks)) {
+            return refusal(Kind.COVERED, ledger, informed);
+        }
+        if (want / 1000 <= Cancellation.lastTime(ledger).toEpochMilli()) {
+            return refusal(Kind.SETTLED, ledger, ledger);
+        }
+        boolean paused = ledger.pause().until() > locks.clock();
+        if (paused && !wasWaitingBeforePause(ledger, want)) {
+            return refusal(Kind.PAUSED, ledger, DroppedTrigger.record(ledger, locks.clock()));
+        }
+        // This is also stored with a grant, which may be retracted after the other callers have exited.
+        Ledger waiting = WaitingCalls.record(informed, want, locks.clock());
+        if (paused || locks.jobTaken() || locks.groupTaken()) {
+            return refusal(Kind.WAITS, ledger, waiting);
+        }
+        // Even if the store's clock was set back, the run must cover every call that has waited for it.
+        long start = Math.max(Math.max(locks.clock(), want) / 1000, WaitingCalls.newestCall(waiting));
+        Answer granted = Decision.exec(waiting, locks, info.startedAt(start), token);
+        return new Answer(Kind.GRANTED, SlotRun.mark(granted.ledger(), user), /* mustBeStored= */ true, List.of());
+    }
+
+    /** The earliest start of a run that covers this call, in µs since 1970. */
+    private long want(Ledger ledger, LockObservation locks) {
+        Long known = ledger.ids().get(key(slotId));
+        if (known != null) {
+            return known;
+        }
+        long lastStart = RunStats.of(ledger).startedAt() * 1000;
+        if (isOwnRunActive(ledger, locks)) {
+            return lastStart;
+        }
+        long age = Math.max(0, locks.readAt().minus(calledAt).toNanos() / 1000);
+        long received = locks.clock() - age;
+        long lastEnding = Math.max(lastStart, Cancellation.lastTime(ledger).toEpochMilli() * 1000);
+        // A time in the future, after the store's clock was set back, must not cover new calls.
+        return lastEnding > locks.clock() || age == 0 ? Math.max(received, lastEnding + 1000) : received;
+    }
+
+    /** A ledger keeps only its newest ids. An older waiting call relies on {@link #calledAt} alone. */
+    private Ledger remember(Ledger ledger, long want, long clock) {
+        Ledger added = TriggerIds.add(ledger, Map.of(key(slotId), want), clock);
+        return added.ids().equals(ledger.ids()) ? ledger : added;
+    }
+
+    private static boolean isOwnRunActive(Ledger ledger, LockObservation locks) {
+        RunInfo last = ledger.last().info();
+        return locks.jobTaken() && !locks.unrecordedHolder() && last.countsAsResult() && last.endedAt() == 0;
+    }
+
+    /** Like a queued trigger, such a call survives the pause. */
+    private boolean wasWaitingBeforePause(Ledger ledger, long want) {
+        return hasTaken(ledger, slotId)
+                || (WaitingCalls.outstanding(ledger).isPresent()
+                        && want / 1000 < ledger.pause().since());
+    }
+
+    private static Answer refusal(Kind kind, Ledger before, Ledger after) {
+        return new Answer(kind, after, /* mustBeStored= */ !after.equals(before), List.of());
+    }
+
+    /** Continues a run after a node restart, provided that this call's user has started it. */
+    public Answer resume(Ledger ledger, LockObservation locks, String token) {
+        return SlotRun.user(ledger).equals(Optional.of(user))
+                ? Decision.resume(ledger, locks, token)
+                : refusal(Kind.WAITS, ledger, ledger);
+    }
+}

@@ -1,0 +1,62 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
+
+/**
+ * Marks a run of {@code exec --slot}. Nothing can repeat its command, so an interrupted one is reported as an {@link
+ * AbandonedRun}. Like any {@code exec} it settles nothing: queued triggers and retries stay pending.
+ */
+public final class SlotRun {
+    /** Stored in ledgers and compared by {@link AtMostOnce#lastFailureWasAbandoned}. */
+    static final String ERROR = "interrupted and not repeated (exec --slot)";
+
+    /** Holds the user of the {@link SlotCall}. */
+    static final LedgerField<String> MARK =
+            new LedgerField<>("slotRun", user -> JsonObject.of("user", user), json -> json.getString("user", ""));
+
+    private SlotRun() {}
+
+    /** Whether the run with this fencing token is the job's newest {@code exec --slot}. */
+    public static boolean is(Ledger ledger, long fence) {
+        return ledger.get(MARK, fence).isPresent();
+    }
+
+    /** Marks the run that this ledger grants. */
+    static Ledger mark(Ledger granted, String user) {
+        return granted.with(MARK, granted.fence(), user);
+    }
+
+    /** The socket user who started the last run, if it is marked. */
+    static Optional<String> user(Ledger ledger) {
+        return ledger.get(MARK, ledger.fence());
+    }
+
+    /** Records an interrupted run as a failure, unless an operator has revoked it or a later run has replaced it. */
+    public static Ledger abandon(Ledger ledger, LastRun ended, long at) {
+        if (ledger.fence() > ended.fence()) {
+            return ledger;
+        }
+        RunInfo info = ended.info().countedAsFailure(at, OwnerToken.runId(ended.token()));
+        LastRun failed = new LastRun(ended.fence(), ended.token(), ended.tries(), info.because(ERROR));
+        return AbandonedRun.record(ledger, failed, at).ended(failed, /* completed= */ false);
+    }
+
+    /**
+     * Abandons a marked run whose lock has expired. Empty if there is none.
+     *
+     * @param token the caller's; a run with this token has not started yet
+     */
+    static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
+        LastRun last = ledger.last();
+        if (!is(ledger, last.fence())
+                || locks.jobTaken()
+                || last.info().endedAt() > 0
+                || last.token().equals(token)) {
+            return Optional.empty();
+        }
+        // The run may have completed during a store outage. The earliest possible end lets its late release win.
+        LastRun ended = last.over(LastRun.INTERRUPTED, last.info().startedAt());
+        return Optional.of(abandon(ledger, ended, locks.clock() / 1000));
+    }
+}

@@ -1,0 +1,59 @@
+package io.github.indexercoordinator.lock;
+
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The calls of {@code exec --slot} that no run has covered yet. Only their callers can start the command, so they renew
+ * this record while they wait. If it expires, they have given up or were killed, and the run is reported as missed.
+ *
+ * @param since the time of the oldest call
+ * @param newest the time of the newest call
+ * @param expiresAt when the callers count as gone
+ */
+public record WaitingCalls(Instant since, Instant newest, Instant expiresAt) {
+    /** Renewed after half of it, so all callers together cause two writes a minute. */
+    private static final Duration LIFETIME = Duration.ofMinutes(1);
+
+    private static final LedgerField<WaitingCalls> FIELD =
+            new LedgerField<>("slotCalls", WaitingCalls::toJson, WaitingCalls::fromJson);
+
+    /** Empty once a run has started after the newest call, or an operator has cancelled the job. */
+    public static Optional<WaitingCalls> outstanding(Ledger ledger) {
+        return ledger.get(FIELD)
+                .map(LedgerField.Tagged::value)
+                .filter(calls -> calls.newest.toEpochMilli() > DroppedTrigger.settledUntil(ledger));
+    }
+
+    /** In milliseconds since 1970; 0 if no call waits. */
+    static long newestCall(Ledger ledger) {
+        return outstanding(ledger).map(calls -> calls.newest.toEpochMilli()).orElse(0L);
+    }
+
+    /** Adds or renews a call. Both times are in µs since 1970. */
+    static Ledger record(Ledger ledger, long calledAt, long clock) {
+        Instant call = Instant.ofEpochMilli(calledAt / 1000);
+        Instant now = Instant.ofEpochMilli(clock / 1000);
+        WaitingCalls known = outstanding(ledger).orElse(new WaitingCalls(call, Instant.EPOCH, now));
+        boolean isNewest = call.isAfter(known.newest);
+        if (!isNewest && known.expiresAt.isAfter(now.plus(LIFETIME.dividedBy(2)))) {
+            return ledger;
+        }
+        return ledger.withNewest(
+                FIELD, clock, new WaitingCalls(known.since, isNewest ? call : known.newest, now.plus(LIFETIME)));
+    }
+
+    private JsonObject toJson() {
+        return JsonObject.of(
+                "since", since.toEpochMilli(), "newest", newest.toEpochMilli(), "until", expiresAt.toEpochMilli());
+    }
+
+    private static WaitingCalls fromJson(JsonObject json) {
+        return new WaitingCalls(
+                Instant.ofEpochMilli(json.getLong("since")),
+                Instant.ofEpochMilli(json.getLong("newest")),
+                Instant.ofEpochMilli(json.getLong("until")));
+    }
+}
