@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.followup;
 
+import io.github.indexercoordinator.run.HeadStart;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class FollowUpVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(FollowUpVerticle.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
-    /** Must be shorter than {@link RetryRule#HEAD_START_FOR_OTHERS}. */
+    /** Must be shorter than {@link HeadStart#AFTER_FAILURE}. */
     private static final Duration POLL_INTERVAL_WITHOUT_EVENTS = Duration.ofSeconds(1);
 
     private final LiveConfiguration live;

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.followup;
 
+import io.github.indexercoordinator.run.HeadStart;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
@@ -10,9 +11,6 @@ import java.util.Optional;
 
 /** Decides when this node sends a stored retry. */
 final class RetryRule {
-    /** The node on which the run failed waits this much longer, so that any other node takes the retry first. */
-    static final Duration HEAD_START_FOR_OTHERS = Duration.ofSeconds(2);
-
     private RetryRule() {}
 
     /** A trigger and the time until it is due, which is zero once it is. */
@@ -29,7 +27,7 @@ final class RetryRule {
         }
         Duration dueIn = Duration.of(retry.dueAt() - job.clock(), ChronoUnit.MICROS);
         if (retry.node().equals(node)) {
-            dueIn = dueIn.plus(HEAD_START_FOR_OTHERS);
+            dueIn = dueIn.plus(HeadStart.AFTER_FAILURE);
         }
         Trigger trigger = Trigger.followingUp(job.name(), retry.triggerId(), followUp);
         return Optional.of(new Planned(trigger, dueIn.isNegative() ? Duration.ZERO : dueIn));

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.monitor.LiveNodeReader;
 import io.github.indexercoordinator.followup.FollowUpVerticle;
 import io.github.indexercoordinator.lock.LockStores;
@@ -156,7 +157,17 @@ final class Node implements StoreHealth.Listener {
                 live.redactor()::redact,
                 stores.sessions(host.clock()),
                 magento.plans(),
-                JobPeers.of(live, new LiveNodeReader(configuration, FleetSources.of(servers.stores()))::read));
+                JobPeers.of(
+                        live,
+                        new LiveNodeReader(configuration, FleetSources.of(servers.stores()))::read,
+                        this::recentNodes));
+    }
+
+    private List<String> recentNodes() {
+        return fleet.monitor().snapshot().stream()
+                .flatMap(snapshot -> snapshot.liveNodes().stream())
+                .map(Member::name)
+                .toList();
     }
 
     List<Deployable> notifiers() {

@@ -14,20 +14,21 @@ import java.util.function.Supplier;
  *
  * @param dependentsOf the jobs that currently name a job in {@code after}
  * @param liveNodes reads the names of the nodes that are up; fails if they are unknown
+ * @param recentNodes the nodes that were up at the last health check, without a read
  */
 public record JobPeers(
-        RunSlots slots, Function<String, List<String>> dependentsOf, Supplier<Future<List<String>>> liveNodes) {
+        RunSlots slots, Function<String, List<String>> dependentsOf, Supplier<Future<List<String>>> liveNodes, Supplier<List<String>> recentNodes) {
     /** No limit on concurrent runs, no dependents, and no knowledge of other nodes. */
     public static JobPeers none() {
         return new JobPeers(
-                new RunSlots(() -> 0), job -> List.of(), () -> Future.failedFuture("the nodes are unknown"));
+                new RunSlots(() -> 0), job -> List.of(), () -> Future.failedFuture("the nodes are unknown"), List::of);
     }
 
     /** Follows a node's configuration through reloads. */
-    public static JobPeers of(LiveConfiguration live, Supplier<Future<List<String>>> liveNodes) {
+    public static JobPeers of(LiveConfiguration live, Supplier<Future<List<String>>> liveNodes, Supplier<List<String>> recentNodes) {
         RunSlots slots = new RunSlots(() -> live.current().maxRuns());
         live.onChange(next -> slots.assignFreeSlots());
-        return new JobPeers(slots, upstream -> dependents(live.current(), upstream), liveNodes);
+        return new JobPeers(slots, upstream -> dependents(live.current(), upstream), liveNodes, recentNodes);
     }
 
     /** False only if none of these nodes is up. Never fails. */

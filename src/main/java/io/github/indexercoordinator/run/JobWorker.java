@@ -214,6 +214,12 @@ public final class JobWorker {
     }
 
     private void onRefused(RaceOutcome.Refused refused) {
+        Duration headStart = setup.rule().delay();
+        if (!headStart.isZero()) {
+            // The slot is stored, so it survives this node. Its trigger is answered by the race after the delay.
+            polls.schedule(policy -> policy.afterHeadStart(headStart));
+            return;
+        }
         Answer answer = refused.answer();
         triggers.answerRefused(answer, queueReason(refused.holder()), refused.holder());
         if (answer.kind() == Kind.GIVEN_UP) {

@@ -1,5 +1,9 @@
 package io.github.indexercoordinator.run;
 
+import io.github.indexercoordinator.trigger.SchedulePoller;
+import io.github.indexercoordinator.config.NodeSelector;
+import java.util.Collections;
+import java.time.Duration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.WhenBusy;
@@ -15,15 +19,18 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies {@code nodes}, {@code maxRuns} and draining to {@link Decision}. A node that may not start a run decides as
+ * Applies {@code nodes}, {@code maxRuns}, draining and the {@link HeadStart} to {@link Decision}. A node that may not start a run decides as
  * if a group's lock were taken, which stores the trigger for any node that may. Used from the job's context.
  */
 final class PlacementRule implements Race.Rule {
     private final Decision.Terms terms;
-    private final boolean eligible;
+    private final String job;
+    private final NodeSelector nodes;
+    private final JobPeers peers;
     private final BooleanSupplier draining;
     private final BooleanSupplier acquireSlot;
     private Optional<QueueReason> obstacle = Optional.empty();
+    private Duration delay = Duration.ZERO;
 
     PlacementRule(IndexerSettings job, RunResources resources, BooleanSupplier draining, BooleanSupplier acquireSlot) {
         this.terms = new Decision.Terms(
@@ -31,7 +38,9 @@ final class PlacementRule implements Race.Rule {
                 job.whenBusy() == WhenBusy.QUEUE,
                 resources.remember(),
                 job.policy().onInterrupt() == OnInterrupt.FAIL);
-        this.eligible = job.policy().nodes().matches(resources.node());
+        this.job = job.id();
+        this.nodes = job.policy().nodes();
+        this.peers = resources.peers();
         this.draining = draining;
         this.acquireSlot = acquireSlot;
     }
@@ -39,8 +48,10 @@ final class PlacementRule implements Race.Rule {
     @Override
     public Answer decide(Ledger ledger, List<TriggerRequest> asks, LockObservation locks, String token) {
         Answer answer = Decision.decide(ledger, asks, locks, terms, token);
-        obstacle = answer.kind() == Decision.Kind.GRANTED ? admit() : Optional.empty();
-        if (obstacle.isEmpty()) {
+        boolean granted = answer.kind() == Decision.Kind.GRANTED;
+        delay = granted && mayLeaveToOthers(asks) ? headStartLeft(ledger, asks.get(0), locks.readAt()) : Duration.ZERO;
+        obstacle = granted && delay.isZero() ? admit() : Optional.empty();
+        if (obstacle.isEmpty() && delay.isZero()) {
             return answer;
         }
         LockObservation blocked =
@@ -48,9 +59,36 @@ final class PlacementRule implements Race.Rule {
         return Decision.decide(ledger, asks, blocked, terms, token);
     }
 
+    /** Only schedule slots are delayed, because every node that may run the job has the same one. */
+    private boolean mayLeaveToOthers(List<TriggerRequest> triggers) {
+        return !triggers.isEmpty()
+                && triggers.stream().allMatch(trigger -> trigger.source().equals(SchedulePoller.SOURCE))
+                && nodes.matches(terms.node())
+                && !draining.getAsBoolean()
+                && peers.recentNodes().get().stream()
+                        .anyMatch(other -> !other.equals(terms.node()) && nodes.matches(other));
+    }
+
+    private Duration headStartLeft(Ledger ledger, TriggerRequest slot, Duration now) {
+        // The arrival time is rounded up.
+        Duration waited = Collections.max(List.of(Duration.ZERO, now.minus(slot.receivedAt())));
+        boolean failedHere = HeadStart.hasJustFailedOn(terms.node(), ledger);
+        return peers.slots().acquireUnlessDelayed(job, runs -> {
+            Duration headStart = failedHere
+                    ? HeadStart.AFTER_FAILURE
+                    : HeadStart.whenBusy(runs, terms.node(), job, slot.id().orElse(""));
+            return Collections.max(List.of(Duration.ZERO, headStart.minus(waited)));
+        });
+    }
+
+    /** How much longer the last decision leaves a run to the other nodes; zero if it does not. */
+    Duration delay() {
+        return delay;
+    }
+
     /** Takes a slot for the run, or returns why this node may not start it. */
     private Optional<QueueReason> admit() {
-        if (!eligible) {
+        if (!nodes.matches(terms.node())) {
             return Optional.of(QueueReason.NODES);
         }
         if (draining.getAsBoolean()) {

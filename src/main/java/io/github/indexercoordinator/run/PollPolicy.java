@@ -94,6 +94,11 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents, b
         };
     }
 
+    /** This node has left a schedule slot to the others for this long. */
+    Poll afterHeadStart(Duration left) {
+        return Poll.within(left, TURN_JITTER_MS);
+    }
+
     Poll afterOperatorsChange() {
         return Poll.within(Duration.ZERO, LOCK_JITTER_MS);
     }

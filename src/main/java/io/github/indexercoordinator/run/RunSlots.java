@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.run;
 
+import java.util.function.IntFunction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,6 +33,18 @@ public final class RunSlots {
         }
         waiters.put(job, onAssigned);
         return false;
+    }
+
+    /**
+     * Returns how long the job should wait, given the number of other jobs that have a slot. If that is zero, it takes a
+     * free slot in the same step, so that jobs which are due together count each other.
+     */
+    synchronized Duration acquireUnlessDelayed(String job, IntFunction<Duration> delay) {
+        Duration wait = delay.apply(holders.size() - (holders.contains(job) ? 1 : 0));
+        if (wait.isZero() && waiters.isEmpty() && hasRoom()) {
+            holders.add(job);
+        }
+        return wait;
     }
 
     /** Frees the job's slot if it has one. A waiting job keeps its place. */

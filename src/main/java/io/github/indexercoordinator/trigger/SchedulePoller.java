@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * gives, so a slot has one run, on whichever node is up. Not thread-safe.
  */
 public final class SchedulePoller {
-    static final String SOURCE = "schedule";
+    /** The source of a scheduled run. */
+    public static final String SOURCE = "schedule";
 
     private static final Logger LOG = LoggerFactory.getLogger(SchedulePoller.class);
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
