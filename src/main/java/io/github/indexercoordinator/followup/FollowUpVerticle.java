@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.followup;
 
-import io.github.indexercoordinator.run.HeadStart;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.run.HeadStart;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.Trigger;

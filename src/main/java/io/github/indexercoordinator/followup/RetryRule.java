@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.followup;
 
-import io.github.indexercoordinator.run.HeadStart;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.run.HeadStart;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -18,9 +18,14 @@ public final class DroppedTrigger {
 
     /** Records a drop at a time in µs. An outstanding record stays, so a long pause causes one write. */
     static Ledger record(Ledger ledger, long clock) {
-        if (outstanding(ledger).isPresent()) {
-            return ledger;
-        }
+        return outstanding(ledger).isPresent() ? ledger : recordAgain(ledger, clock);
+    }
+
+    /**
+     * Replaces an outstanding record. A new process cannot know whether the store has lost the run that answered that
+     * record, and the nodes that remember the run would ignore it.
+     */
+    static Ledger recordAgain(Ledger ledger, long clock) {
         long at = Math.max(clock / 1000, settledUntil(ledger) + 1);
         return ledger.withNewest(FIELD, clock, Instant.ofEpochMilli(at));
     }

@@ -48,15 +48,19 @@ public final class SlotRun {
      * @param token the caller's; a run with this token has not started yet
      */
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
+        return locks.jobTaken() || ledger.last().token().equals(token)
+                ? Optional.empty()
+                : abandonUnfinished(ledger, locks.clock() / 1000);
+    }
+
+    /** The same for a caller that has seen the lock free, at a time in milliseconds since 1970. */
+    static Optional<Ledger> abandonUnfinished(Ledger ledger, long now) {
         LastRun last = ledger.last();
-        if (!is(ledger, last.fence())
-                || locks.jobTaken()
-                || last.info().endedAt() > 0
-                || last.token().equals(token)) {
+        if (!is(ledger, last.fence()) || last.info().endedAt() > 0) {
             return Optional.empty();
         }
         // The run may have completed during a store outage. The earliest possible end lets its late release win.
         LastRun ended = last.over(LastRun.INTERRUPTED, last.info().startedAt());
-        return Optional.of(abandon(ledger, ended, locks.clock() / 1000));
+        return Optional.of(abandon(ledger, ended, now));
     }
 }

@@ -60,10 +60,15 @@ final class UnconfirmedGrant {
         return Write.free(lockTerms.names(), copy, next, run.token(), event);
     }
 
-    /** Like the grant, the retraction replaces the last deployment, whose failure must be recorded first. */
+    /** Like the grant, the retraction replaces the last deployment or {@code exec --slot}, whose failure must be recorded first. */
     private Ledger withRetractedRun(Ledger ledger, long clock) {
         boolean replacesDeployment = run.info().kind() == RunKind.DEPLOYMENT && ledger.fence() < run.fence();
         Ledger archived = replacesDeployment ? Deployment.archiveLast(ledger) : ledger;
+        if (ledger.fence() < run.fence()) {
+            archived = SlotRun.abandonUnfinished(archived, clock / 1000)
+                    .map(RunStats::archiveLastRun)
+                    .orElse(archived);
+        }
         return archived.ended(run.neverBegan(preceding, clock / 1000), false);
     }
 

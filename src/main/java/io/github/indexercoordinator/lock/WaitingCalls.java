@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record WaitingCalls(Instant since, Instant newest, Instant expiresAt) {
     /** Renewed after half of it, so all callers together cause two writes a minute. */
-    private static final Duration LIFETIME = Duration.ofMinutes(1);
+    public static final Duration LIFETIME = Duration.ofMinutes(1);
 
     private static final LedgerField<WaitingCalls> FIELD =
             new LedgerField<>("slotCalls", WaitingCalls::toJson, WaitingCalls::fromJson);

@@ -17,7 +17,10 @@ import java.util.function.Supplier;
  * @param recentNodes the nodes that were up at the last health check, without a read
  */
 public record JobPeers(
-        RunSlots slots, Function<String, List<String>> dependentsOf, Supplier<Future<List<String>>> liveNodes, Supplier<List<String>> recentNodes) {
+        RunSlots slots,
+        Function<String, List<String>> dependentsOf,
+        Supplier<Future<List<String>>> liveNodes,
+        Supplier<List<String>> recentNodes) {
     /** No limit on concurrent runs, no dependents, and no knowledge of other nodes. */
     public static JobPeers none() {
         return new JobPeers(
@@ -25,7 +28,8 @@ public record JobPeers(
     }
 
     /** Follows a node's configuration through reloads. */
-    public static JobPeers of(LiveConfiguration live, Supplier<Future<List<String>>> liveNodes, Supplier<List<String>> recentNodes) {
+    public static JobPeers of(
+            LiveConfiguration live, Supplier<Future<List<String>>> liveNodes, Supplier<List<String>> recentNodes) {
         RunSlots slots = new RunSlots(() -> live.current().maxRuns());
         live.onChange(next -> slots.assignFreeSlots());
         return new JobPeers(slots, upstream -> dependents(live.current(), upstream), liveNodes, recentNodes);

@@ -1,10 +1,7 @@
 package io.github.indexercoordinator.run;
 
-import io.github.indexercoordinator.trigger.SchedulePoller;
-import io.github.indexercoordinator.config.NodeSelector;
-import java.util.Collections;
-import java.time.Duration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeSelector;
 import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.QueueReason;
@@ -14,6 +11,9 @@ import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.lock.TriggerRequest;
+import io.github.indexercoordinator.trigger.SchedulePoller;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

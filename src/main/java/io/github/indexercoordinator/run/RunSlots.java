@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.run;
 
-import java.util.function.IntFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -8,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
 /** Enforces {@code maxRuns} for the jobs of one node. A freed slot goes to the job that has waited longest. Thread-safe. */

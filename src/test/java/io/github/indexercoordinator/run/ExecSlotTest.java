@@ -133,6 +133,19 @@ final class ExecSlotTest {
     }
 
     @Test
+    void laterWaiterDoesNotResolveAMissedRun() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        shop.exec("b");
+        assertThat(verdict(shop, shop.slotCall())).isEqualTo(Kind.WAITS);
+        fleet.advanceSeconds(180);
+
+        assertThat(verdict(shop, shop.slotCall())).isEqualTo(Kind.WAITS);
+        fleet.advanceSeconds(50);
+
+        assertThat(shop.messages()).containsExactly("opened missed-run a");
+    }
+
+    @Test
     void deadWinnerIsReportedAndNotRepeated() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         SlotCall call = shop.slotCall();

@@ -54,7 +54,10 @@ final class HeadStartTest {
             fleet.advanceSeconds(58);
         }
 
-        assertThat(fleet.runs()).hasSize(24).filteredOn(run -> run.contains("@web1")).hasSizeBetween(9, 15);
+        assertThat(fleet.runs())
+                .hasSize(24)
+                .filteredOn(run -> run.contains("@web1"))
+                .hasSizeBetween(9, 15);
     }
 
     @Test
@@ -104,9 +107,13 @@ final class HeadStartTest {
         JobWorker worker = fleet.job("web1", "b");
 
         switch (disruption) {
-            case "stop" -> assertThat(worker.drain().compose(drained -> worker.stop()).succeeded()).isTrue();
+            case "stop" ->
+                assertThat(worker.drain().compose(drained -> worker.stop()).succeeded())
+                        .isTrue();
             case "kill" -> fleet.kill("web1");
-            case "reload" -> worker.reconfigure(Objects.requireNonNull(fleet.configuration("web1").indexers().get("b")));
+            case "reload" ->
+                worker.reconfigure(Objects.requireNonNull(
+                        fleet.configuration("web1").indexers().get("b")));
             case "pause" -> shop.pause("b", Duration.ofSeconds(30));
             case "deployment" -> {
                 ExecProcess deployment = shop.exec("--all");

@@ -283,7 +283,10 @@ final class Node {
         JobPeers none = JobPeers.none();
         return fleet.followsUp()
                 ? new JobPeers(
-                        new RunSlots(() -> 1), job -> job.equals("a") ? List.of("b") : List.of(), none.liveNodes(), none.recentNodes())
+                        new RunSlots(() -> 1),
+                        job -> job.equals("a") ? List.of("b") : List.of(),
+                        none.liveNodes(),
+                        none.recentNodes())
                 : none;
     }
 

@@ -236,7 +236,8 @@ public final class VirtualFleet {
                     RunPlans.ONE_COMMAND,
                     JobPeers.of(
                             new LiveConfiguration(configuration),
-                            () -> Future.succeededFuture(List.copyOf(nodes.keySet())), () -> List.copyOf(nodes.keySet())));
+                            () -> Future.succeededFuture(List.copyOf(nodes.keySet())),
+                            () -> List.copyOf(nodes.keySet())));
         }
     }
 }

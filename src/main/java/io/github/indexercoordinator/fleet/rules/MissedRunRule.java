@@ -2,6 +2,7 @@ package io.github.indexercoordinator.fleet.rules;
 
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Member;
+import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.lock.DroppedTrigger;
@@ -28,16 +29,27 @@ public final class MissedRunRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
-        Optional<WaitingCalls> gone = WaitingCalls.outstanding(job.lock().ledger())
-                .filter(calls -> job.readAt().isAfter(calls.expiresAt()));
-        if (gone.isPresent()) {
-            findings.report(neverStarted(job, gone.get()));
+        Optional<WaitingCalls> calls = WaitingCalls.outstanding(job.lock().ledger());
+        if (calls.isPresent() && areGone(calls.get(), job, fleet)) {
+            findings.report(neverStarted(job, calls.get()));
             return;
+        }
+        if (calls.isPresent()) {
+            findings.unknown(job.name()); // A new call that only waits does not make up for a missed one.
         }
         DroppedTrigger.outstanding(job.lock().ledger())
                 .ifPresentOrElse(
                         at -> findings.report(droppedByPause(job, at, fleet.at())),
                         () -> checkOutage(job, fleet, findings));
+    }
+
+    /** Callers cannot renew their record during an outage, so they get some time after it. */
+    private static boolean areGone(WaitingCalls calls, JobStatus job, FleetSnapshot fleet) {
+        boolean justRecovered = fleet.nodes()
+                .flatMap(Membership::recoveredAt)
+                .filter(at -> fleet.at().isBefore(at.plus(WaitingCalls.LIFETIME)))
+                .isPresent();
+        return job.readAt().isAfter(calls.expiresAt()) && fleet.canLock() && !justRecovered;
     }
 
     private Problem neverStarted(JobStatus job, WaitingCalls calls) {

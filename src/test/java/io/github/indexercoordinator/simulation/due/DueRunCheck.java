@@ -33,6 +33,7 @@ final class DueRunCheck {
     enum Cause {
         SLOT("slot"),
         TRIGGER("trigger"),
+        CALL("call of exec --slot"),
         /** A crontab line that {@code expectEvery} describes did not fire. */
         EXPECTED("expected run"),
         /** The job must run again, by a retry or otherwise, or be reported. */
@@ -106,6 +107,16 @@ final class DueRunCheck {
         due.droppedByPause |= paused;
     }
 
+    /** A slot becomes due with the first call that is skipped silently, or that waits. */
+    void called(String job, String slotId, long at, boolean paused) {
+        boolean known = all.stream().anyMatch(due -> due.job.equals(job) && due.id.equals(slotId));
+        if (!known) {
+            Due due = add(job, Cause.CALL, at, slotId);
+            due.accepted = !paused;
+            due.droppedByPause = paused;
+        }
+    }
+
     /** Drops what was due for the job before an operator cancelled it. A failure must still be reported. */
     void cancelled(String job) {
         open.removeIf(due -> due.job.equals(job) && due.cause != Cause.FAILURE);
@@ -115,7 +126,9 @@ final class DueRunCheck {
     boolean needsRun(String job) {
         boolean followsUpstream = acceptedDependents.remove(job);
         return followsUpstream
-                || open.stream().anyMatch(due -> due.job.equals(job) && (!isCovered(due) || isQueuedBehindRun(due)));
+                || open.stream()
+                        .filter(due -> due.cause != Cause.CALL)
+                        .anyMatch(due -> due.job.equals(job) && (!isCovered(due) || isQueuedBehindRun(due)));
     }
 
     /** With {@code whenBusy: queue}, a trigger that arrives just as a run starts may or may not get its own run. */
@@ -137,6 +150,9 @@ final class DueRunCheck {
     private boolean covers(Work work, Due due) {
         if (due.cause == Cause.FAILURE) {
             return work.completed() && work.endedAt > due.at;
+        }
+        if (due.cause == Cause.CALL) {
+            return coversCall(work, due);
         }
         if (work.kind != Work.Kind.RUN) {
             // An exec of one job makes up for a run that was missed, but not for one that a node has promised.
@@ -162,6 +178,17 @@ final class DueRunCheck {
         boolean withinMinInterval =
                 due.id.isEmpty() && work.startedAt >= due.at - job.minInterval().toMillis() * MS;
         return withinMinInterval || lockHeldUntil(work, job) >= due.at;
+    }
+
+    /** A call is skipped during any run of the job, and until the lock of a dead one has expired. */
+    private boolean coversCall(Work work, Due due) {
+        boolean repeated =
+                work.kind == Work.Kind.RUN && !work.completed() && !work.stoppedByOperator() && !work.abandoned;
+        if (work.isRunning() || repeated) {
+            return false;
+        }
+        long expiry = work.endedAt + jobs.apply(due.job).ttl().toMillis() * MS;
+        return work.slotId.equals(due.id) || (work.releasedAt == Work.NEVER ? expiry : work.releasedAt) >= due.at;
     }
 
     /** {@code whenBusy: skip} applies until the result is stored, which a store outage can delay. */

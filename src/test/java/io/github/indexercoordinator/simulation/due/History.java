@@ -13,6 +13,7 @@ import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
+import io.github.indexercoordinator.run.Exec;
 import io.github.indexercoordinator.simulation.Findings;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -154,7 +155,7 @@ public final class History {
     }
 
     private void notAnnounced(Work work) {
-        String what = work.kind == Work.Kind.RUN ? "abandoned run" : "failed deployment";
+        String what = work.abandoned ? "abandoned run" : "failed deployment";
         if (facts.lostDataSince(work.startedAt)) {
             facts.exception(what + " caused no message, because the store lost its record first", work);
         } else {
@@ -310,7 +311,8 @@ public final class History {
         if (work.outcome == Work.Outcome.FAILED && work.countsFor(job)) {
             dueRuns.add(job, DueRunCheck.Cause.FAILURE, world.now(), "");
         }
-        work.abandoned = work.isRunOf(job) && isAtMostOnce(job) && work.outcome == Work.Outcome.KILLED;
+        boolean once = (work.isRunOf(job) && isAtMostOnce(job)) || !work.slotId.isEmpty();
+        work.abandoned = once && work.outcome == Work.Outcome.KILLED;
         if (work.abandoned || (work.kind == Work.Kind.DEPLOYMENT && work.outcome != Work.Outcome.SUCCEEDED)) {
             problems.expectMessage(work);
         }
@@ -318,13 +320,19 @@ public final class History {
 
     /** A success that its node could not record is repeated, so dependent runs are due only from the release. */
     void released(CoordinatorEvent.Released event) {
-        facts.withToken(event.run().owner()).ifPresent(work -> {
-            work.releasedAt = world.now();
-            if (work.outcome == Work.Outcome.SUCCEEDED && event.succeeded() && !work.stoppedByOperator()) {
-                jobs().stream()
-                        .filter(job -> settings(job).policy().after().contains(event.indexerId()))
-                        .forEach(job -> dueRuns.add(job, DueRunCheck.Cause.DEPENDENT, work.endedAt, ""));
-            }
-        });
+        facts.withToken(event.run().owner()).ifPresent(work -> released(work, event.succeeded()));
+    }
+
+    void slotRunReleased(Work work, Exec.Result result) {
+        released(work, result.equals(new Exec.Result.Ended(0, /* leaseLost= */ false)));
+    }
+
+    private void released(Work work, boolean succeeded) {
+        work.releasedAt = world.now();
+        if (work.outcome == Work.Outcome.SUCCEEDED && succeeded && !work.stoppedByOperator()) {
+            jobs().stream()
+                    .filter(job -> settings(job).policy().after().contains(work.jobs.get(0)))
+                    .forEach(job -> dueRuns.add(job, DueRunCheck.Cause.DEPENDENT, work.endedAt, ""));
+        }
     }
 }

@@ -109,7 +109,12 @@ final class Node {
                 line -> line,
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
-                JobPeers.of(live, JobPeers.none().liveNodes(), () -> history.liveNodes().stream().map(node -> node.host.name).toList()));
+                JobPeers.of(
+                        live,
+                        JobPeers.none().liveNodes(),
+                        () -> history.liveNodes().stream()
+                                .map(node -> node.host.name)
+                                .toList()));
     }
 
     private PollerBridge monitor(LockOperations locks, LedgerCache ledgers, SharedRecords records) {

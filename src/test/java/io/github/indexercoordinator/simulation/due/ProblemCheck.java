@@ -64,7 +64,7 @@ final class ProblemCheck {
 
     /** Takes an abandoned at-most-once run, or a deployment that did not succeed. */
     void expectMessage(Work work) {
-        facts.count(work.kind == Work.Kind.RUN ? "abandoned runs" : "failed deployments");
+        facts.count(work.abandoned ? "abandoned runs" : "failed deployments");
         unannounced.add(work);
     }
 
@@ -146,8 +146,8 @@ final class ProblemCheck {
     }
 
     private static boolean announces(Problem problem, Work work) {
-        return work.kind == Work.Kind.RUN
-                ? problem.kind().equals("interrupted") && work.isRunOf(problem.subject())
+        return work.abandoned
+                ? problem.kind().equals("interrupted") && work.countsFor(problem.subject())
                 : problem.kind().equals("exec-failed");
     }
 
@@ -189,7 +189,7 @@ final class ProblemCheck {
     private boolean wasFalseAlarm(Problem.Key key) {
         String subject = key.subject();
         return switch (key.kind()) {
-            case "interrupted" -> !facts.any(work -> work.isRunOf(subject) && work.abandoned && isOpen(work));
+            case "interrupted" -> !facts.any(work -> work.countsFor(subject) && work.abandoned && isOpen(work));
             case "exec-failed" ->
                 !facts.any(work -> work.kind == Work.Kind.DEPLOYMENT
                         && !work.isRunning()

@@ -35,6 +35,9 @@ final class Scenario {
         history.jobs().forEach(this::planCrontab);
         sometimes(4, () -> trigger(anyJob()));
         if (world.chance(0.3)) {
+            planSlotCalls(anyJob());
+        }
+        if (world.chance(0.3)) {
             world.at(anyTime(), history::addJob);
         }
         if (history.isHealthy()) {
@@ -91,6 +94,19 @@ final class Scenario {
         } else {
             trigger(job);
             world.after(interval, () -> runCrontab(job, interval, diesAt));
+        }
+    }
+
+    /** Two servers have the same {@code exec --slot} line, and one of them is sometimes late. */
+    private void planSlotCalls(String job) {
+        for (long slot = 30 * SECOND; slot < LENGTH; slot += 30 * SECOND) {
+            for (long lateness : List.of(5 * MS, world.chance(0.5) ? 5 * MS : 20 * SECOND)) {
+                world.at(slot + world.upTo(lateness), () -> {
+                    if (!history.isHealthy() || !history.pauses.isPaused(job)) {
+                        new SlotCaller(history, job).run();
+                    }
+                });
+            }
         }
     }
 

@@ -27,8 +27,11 @@ final class Work implements GuardedProcess {
     long stoppedByOperatorAt = NEVER;
 
     Outcome outcome = Outcome.RUNNING;
-    /** Whether it is an at-most-once run that was interrupted. */
+    /** Whether it is an at-most-once run, or an {@code exec --slot}, that was interrupted. */
     boolean abandoned;
+
+    /** The slot of an {@code exec --slot}; otherwise empty. */
+    String slotId = "";
 
     private final World world;
     private final Promise<Ending> ending = Promise.promise();

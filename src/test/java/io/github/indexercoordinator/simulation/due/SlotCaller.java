@@ -1,0 +1,111 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MINUTE;
+import static io.github.indexercoordinator.simulation.World.MS;
+import static io.github.indexercoordinator.simulation.World.SECOND;
+
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.Memory;
+import io.github.indexercoordinator.lock.SlotCall;
+import io.github.indexercoordinator.run.Exec;
+import io.github.indexercoordinator.run.WorkHost;
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.trigger.TriggerSlot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** One process of {@code exec --slot}. Like the real one, it repeats its request for as long as it has to wait. */
+final class SlotCaller implements Exec.Workload {
+    /** Its ids differ from those of a schedule, so each slot is due by itself. */
+    private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofSeconds(30));
+
+    private final History history;
+    private final World world;
+    private final String job;
+    private final Host host;
+    private final WorkHost workHost;
+    private final Memory memory = new Memory();
+    private final SlotCall call;
+    private final long calledAt;
+    private final long givesUpAt;
+    private boolean waiting;
+    private @Nullable Work work;
+
+    SlotCaller(History history, String job) {
+        this.history = history;
+        this.job = job;
+        world = history.world;
+        host = new Host(world, "cron");
+        LockStores stores = new Connection(world, history.store, host, Connection.Role.LOCKS).asStores();
+        workHost = new WorkHost(stores, Optional.empty(), host, host.clock(), world.random, host.context());
+        call = new SlotCall(
+                SLOT.id(host.wallClock().instant()), host.clock().now().plus(BootClock.STEP), "");
+        calledAt = world.now();
+        givesUpAt = calledAt + (history.isHealthy() || world.chance(0.8) ? 60 * MINUTE : 5 * SECOND);
+    }
+
+    void run() {
+        world.tell("CALL %s of %s", call.slotId(), job);
+        if (!history.isHealthy() && world.chance(0.2)) {
+            host.after(world.upTo(20 * SECOND), () -> history.kill(host));
+        }
+        attempt();
+    }
+
+    private void attempt() {
+        Exec.Order order = Exec.Order.ofSlot(history.configuration(), job, call);
+        new Exec(order, workHost, memory, host.wallClock(), host::newToken, this)
+                .run()
+                .onSuccess(this::onResult);
+    }
+
+    private void onResult(Exec.Result result) {
+        world.tell("  CALL %s of %s: %s", call.slotId(), job, result);
+        if (result instanceof Exec.Result.SlotRefused refused) {
+            history.facts.count("slot call: " + refused.kind());
+            if (!waiting && refused.kind() != Decision.Kind.SETTLED) {
+                history.dueRuns.called(job, call.slotId(), calledAt, refused.kind() == Decision.Kind.PAUSED);
+            }
+            waiting = refused.kind() == Decision.Kind.WAITS;
+        } else if (result instanceof Exec.Result.Unanswered unanswered) {
+            waiting |= unanswered.reason().isPresent();
+        } else if (work != null) {
+            waiting = false;
+            history.slotRunReleased(work, result);
+        }
+        if (waiting && world.now() < givesUpAt) {
+            host.after(Math.min(10 * SECOND, 500 * MS + (world.now() - calledAt) / 10), this::attempt);
+        } else {
+            host.exit();
+        }
+    }
+
+    @Override
+    public GuardedProcess start(LastRun run, GuardTerm first) {
+        history.facts.count("slot call: GRANTED");
+        Predicate<Work> sameSlot = other -> other.countsFor(job) && other.slotId.equals(call.slotId());
+        if (history.facts.any(
+                sameSlot.and(other -> history.facts.lossOf(other.startedAt).isPresent()))) {
+            history.facts.exception("exec --slot repeated after a data loss", job);
+        } else if (history.facts.any(sameSlot)) {
+            history.facts.fault("exec --slot ran a slot twice", job);
+        }
+        history.pauses.started(job, host);
+        Work started = new Work(world, Work.Kind.EXEC_OF_ONE_JOB, List.of(job), host, run.token(), first);
+        started.slotId = call.slotId();
+        history.started(started);
+        boolean fails = !history.isHealthy() && world.chance(0.2);
+        long length = 50 * MS + world.upTo(world.chance(0.5) ? SECOND : history.setup.longestRun(job));
+        started.endAfter(length, fails ? Work.Outcome.FAILED : Work.Outcome.SUCCEEDED);
+        work = started;
+        return started;
+    }
+}
