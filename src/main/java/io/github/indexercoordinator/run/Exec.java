@@ -113,7 +113,7 @@ public final class Exec implements Lease.Listener {
         }
     }
 
-    /** @param yieldsTo the locks that hold the call back, as they would hold back the job's run */
+    /** A call of {@code exec --slot}, and the locks that hold it back as they would hold back the job's run. */
     public record Slot(SlotCall call, List<String> yieldsTo) {}
 
     /** What runs under the locks. */

@@ -35,7 +35,7 @@ final class ExecSlotIT {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = new SlotSite(folder, "redis: { uris: [%s] }".formatted(redis.uri()))) {
             playCrontab(site, withNodes);
-            redis.close();
+            redis.kill();
 
             Exit failed = Exit.of(site.exec("web1", "-q --slot late", "echo ran"));
             assertThat(failed.code()).isEqualTo(69);
@@ -49,9 +49,9 @@ final class ExecSlotIT {
     void onMysql(boolean withNodes) throws Exception {
         Vertx vertx = Vertx.vertx();
         try (MariadbProcess mariadb = new MariadbProcess().start();
-                MysqlProbe database = new MysqlProbe(vertx, mariadb.uri("slots"));
                 SlotSite site = new SlotSite(
                         folder, "redis: { topology: none }\nmysql: { uri: \"%s\" }".formatted(mariadb.uri("slots")))) {
+            new MysqlProbe(vertx, mariadb.uri("slots")).close(); // creates the database
             playCrontab(site, withNodes);
         } finally {
             vertx.close().await(10, TimeUnit.SECONDS);

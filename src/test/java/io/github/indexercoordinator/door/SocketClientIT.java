@@ -13,6 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,9 @@ final class SocketClientIT {
 
     @TempDir
     private Path directory;
+
+    /** 0 leaves the socket to the user who runs the test. */
+    private int socketOwner;
 
     private record Call(String request, int exitCode, String output) {}
 
@@ -97,6 +101,39 @@ final class SocketClientIT {
     }
 
     @Test
+    void nodeOfAnotherUserChoosesNoProgramForASlot() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root to give the socket away");
+        Files.copy(
+                Path.of("target", "indexer-coordinator.jar"),
+                installed("indexer-coordinator.jar"),
+                StandardCopyOption.REPLACE_EXISTING);
+        socketOwner = 1;
+        String recipe = String.join(
+                "\0",
+                "5",
+                "FROM_NODE=1",
+                "INDEXER_ID=a",
+                "INDEXER_GUARD=echo script\rg_linger=0\r",
+                "echo",
+                "program",
+                "indexer-guard",
+                "0123",
+                "10",
+                "",
+                "open",
+                "env",
+                "--default-signal");
+
+        Call call = call(
+                "door.socket: %s",
+                "exec -q --slot a -- printenv FROM_NODE INDEXER_ID",
+                "guard " + recipe + "\nuntil 99999999999 99999999999");
+
+        assertThat(call.output()).isEqualTo("a\n");
+        assertThat(call.exitCode()).isEqualTo(1);
+    }
+
+    @Test
     void fallbackReusesTheTriggerId() throws Exception {
         Path java = Files.createDirectories(installed("bin")).resolve("java");
         Files.setPosixFilePermissions(
@@ -115,6 +152,9 @@ final class SocketClientIT {
         Files.writeString(installed("conf/coordinator.yaml"), configuration.formatted(installed("socket")));
         try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             node.bind(UnixDomainSocketAddress.of(installed("socket")));
+            if (socketOwner != 0) {
+                Files.setAttribute(installed("socket"), "unix:uid", socketOwner);
+            }
             Process client = start(arguments);
             try (SocketChannel connection = node.accept()) {
                 String request = new BufferedReader(Channels.newReader(connection, UTF_8)).readLine();

@@ -1,0 +1,38 @@
+package io.github.indexercoordinator.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A reader remembers a failure that the store has lost. */
+final class LostFailureTest {
+    private static Ledger started(Ledger ledger, long seconds) {
+        Duration now = Duration.ofSeconds(seconds);
+        return Decision.decide(
+                        ledger,
+                        List.of(new TriggerRequest(Optional.of("t" + seconds), "test", now)),
+                        new LockObservation(/* jobTaken= */ false, /* groupTaken= */ false, seconds * 1_000_000, now),
+                        new Decision.Terms("web1", /* queue= */ false, Duration.ofDays(1)),
+                        "web1:1:%016d".formatted(seconds))
+                .ledger();
+    }
+
+    private static Ledger ended(Ledger ledger, String outcome, long seconds) {
+        return ledger.ended(ledger.last().ended(outcome, "", seconds * 1000), !outcome.equals("interrupted"));
+    }
+
+    private static int failuresAfter(String outcome) {
+        Ledger known = ended(started(Ledger.NONE, 1), "failed", 2);
+        Ledger stored = started(ended(started(Ledger.NONE, 3), outcome, 4), 5);
+        return stored.completedBy(known).last().info().failures().times();
+    }
+
+    @Test
+    void onlyASuccessEndsIt() {
+        assertThat(failuresAfter("interrupted")).isEqualTo(1);
+        assertThat(failuresAfter("succeeded")).isZero();
+    }
+}
