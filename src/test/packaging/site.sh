@@ -56,7 +56,11 @@ $subnet.1 redis.example.com db.example.com mail.example.com
 $subnet.11 web1
 $subnet.12 web2
 HOSTS
-  printf '#!/bin/sh\ncat >>/shared/cron-mail\n' >"$root/usr/sbin/sendmail"
+  # One file for each message, because several users send mail at the same time.
+  cat >"$root/usr/sbin/sendmail" <<'SCRIPT'
+#!/bin/sh
+cat >"$(mktemp /shared/cron-mail.XXXXXX)"
+SCRIPT
   chmod +x "$root/usr/sbin/sendmail"
   rm "$root"/etc/systemd/system/timers.target.wants/* # apt's daily jobs would lock the package database
   cp "$WORK/ca.crt" "$root/usr/local/share/ca-certificates"

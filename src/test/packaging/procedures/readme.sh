@@ -41,7 +41,7 @@ each_server await_cron
 each_server on crontab -u www-data -r
 eventually mentions succeeded coordinator web1 status
 uniq --repeated triggers
-[ ! -e cron-mail ] || cat cron-mail
+find . -name 'cron-mail.*' -exec cat {} +
 
 prints '1\. mail to ops@example\.com: ok
 (web[12]: product_feed (started|skipped|succeeded).*\n)+product_feed: succeeded
