@@ -48,9 +48,9 @@ public record FleetSources(
                 redis,
                 stores.redis().eventNames(),
                 stores.mysql());
-}
+    }
 
-/** The events on all Redis servers. Its pages do not tell whether a stream was trimmed. */
+    /** The events on all Redis servers. Its pages do not tell whether a stream was trimmed. */
     public History history() {
         Configuration.HistorySettings untrimmed =
                 new Configuration.HistorySettings(names.stream(), Integer.MAX_VALUE, Duration.ofDays(36_500));

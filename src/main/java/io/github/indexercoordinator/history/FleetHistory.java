@@ -383,6 +383,8 @@ public final class FleetHistory implements History {
                 ? missing
                 : new MissingOutput(
                         MissingOutput.Kind.UNREACHABLE,
-                        "it is on " + run.nodeName() + ", which cannot be reached from here (" + cause.getMessage() + "). Run \"indexer-coordinator logs " + PrintableText.excerpt(run.job()) + " --run=" + PrintableText.excerpt(run.id()) + "\" there");
+                        "it is on " + run.nodeName() + ", which cannot be reached from here (" + cause.getMessage()
+                                + "). Run \"indexer-coordinator logs " + PrintableText.excerpt(run.job()) + " --run="
+                                + PrintableText.excerpt(run.id()) + "\" there");
     }
 }

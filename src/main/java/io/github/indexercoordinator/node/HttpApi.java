@@ -82,7 +82,6 @@ final class HttpApi {
                                 jobs,
                                 since -> history.contention(live.jobs().keySet(), since),
                                 wallClock),
-                        
                         new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),
                         new EventRoutes(vertx, configuration.node(), history.recent(), history.journal()),
                         new RunRoutes(history.fleet()),

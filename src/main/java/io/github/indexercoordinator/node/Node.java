@@ -71,7 +71,12 @@ final class Node implements StoreHealth.Listener {
     private final Promise<Void> constructed = Promise.promise();
 
     /** @param jobs available once the node starts */
-    Node(Vertx vertx, LiveConfiguration live, HostResources host, Supplier<JobRegistry> jobs,  Optional<Path> stateDirectory) {
+    Node(
+            Vertx vertx,
+            LiveConfiguration live,
+            HostResources host,
+            Supplier<JobRegistry> jobs,
+            Optional<Path> stateDirectory) {
         this.live = live;
         this.host = host;
         Configuration configuration = live.current();

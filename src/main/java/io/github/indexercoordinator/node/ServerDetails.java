@@ -41,9 +41,7 @@ public record ServerDetails(Configuration configuration, Servers servers) implem
     private static Future<Map<String, Long>> skips(History history, Instant now) {
         return history.skipCounts(now.minus(HOURS_BEFORE), now)
                 .map(counts -> counts.stream()
-                        .collect(Collectors.groupingBy(
-                                SkipCount::indexer,
-                                Collectors.summingLong(SkipCount::count))));
+                        .collect(Collectors.groupingBy(SkipCount::indexer, Collectors.summingLong(SkipCount::count))));
     }
 
     @Override

@@ -70,8 +70,6 @@ public final class Servers {
         return stores;
     }
 
-    
-
     public ShopQueries shopQueries() {
         return shop;
     }

@@ -68,8 +68,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /** What every source of the history must do. Each one is filled with the same runs, and read through its interface. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HistoryContractIT {
-    private static final Instant START =
-            Instant.parse("2020-11-30T16:00:00Z");
+    private static final Instant START = Instant.parse("2020-11-30T16:00:00Z");
     private static final SampleRun FIRST = SampleRun.succeeded("price", 1, START);
     private static final SampleRun OTHER = SampleRun.succeeded("stock", 2, START.plusSeconds(10));
     private static final SampleRun LAST = SampleRun.failed("price", 3, START.plusSeconds(20));

@@ -26,7 +26,7 @@ final class OutputBuffer {
 
     /** Whole lines, starting at this byte of the output. */
     @SuppressWarnings("ArrayRecordComponent") // Blocks are never compared.
-record Block(long start, byte[] bytes) {
+    record Block(long start, byte[] bytes) {
         long end() {
             return start + bytes.length;
         }

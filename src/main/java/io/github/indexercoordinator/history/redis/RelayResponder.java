@@ -55,7 +55,8 @@ public final class RelayResponder {
         boolean addressed = node.equals(message.getValue("onNode"));
         if ((addressed || !message.containsKey("onNode")) && accept(id)) {
             respond(message)
-                    .recover(cause -> addressed || knowsWhy(message, cause) ? Future.succeededFuture(JsonObject.of(OutputRelay.MISSING, cause.getMessage()))
+                    .recover(cause -> addressed || knowsWhy(message, cause)
+                            ? Future.succeededFuture(JsonObject.of(OutputRelay.MISSING, cause.getMessage()))
                             : Future.failedFuture(cause))
                     .compose(response -> write(id, response.toBuffer()))
                     .onComplete(done -> finished());
@@ -64,7 +65,9 @@ public final class RelayResponder {
 
     /** Release 0.2, whose requests name no job, would take the explanation for an empty output. */
     private static boolean knowsWhy(JsonObject request, Throwable cause) {
-        return request.containsKey("job") && cause instanceof MissingOutput missing && missing.kind() == MissingOutput.Kind.GONE;
+        return request.containsKey("job")
+                && cause instanceof MissingOutput missing
+                && missing.kind() == MissingOutput.Kind.GONE;
     }
 
     private synchronized boolean accept(String id) {
