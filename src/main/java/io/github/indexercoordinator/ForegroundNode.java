@@ -1,9 +1,9 @@
 package io.github.indexercoordinator;
 
-import io.github.indexercoordinator.cli.CommandFailure;
-import io.github.indexercoordinator.cli.ExitCode;
 import io.github.indexercoordinator.cli.NodeRunner;
-import io.github.indexercoordinator.cli.Signals;
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.exec.Signals;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;

@@ -2,6 +2,9 @@ package io.github.indexercoordinator.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.NodeClient;
+import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.StateFolder;
 import io.github.indexercoordinator.history.FleetHistory;

@@ -1,5 +1,9 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.cli.client.CommandLoop;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.NodeTarget;
+import io.github.indexercoordinator.cli.text.EventText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.RunKind;

@@ -2,6 +2,8 @@ package io.github.indexercoordinator.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.CallerLocale;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.DroppedTrigger;

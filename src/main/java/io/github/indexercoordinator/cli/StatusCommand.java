@@ -1,5 +1,11 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.CommandLoop;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.NodeClient;
+import io.github.indexercoordinator.cli.client.NodeTarget;
+import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.history.OutputPart;

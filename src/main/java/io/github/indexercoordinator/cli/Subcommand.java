@@ -2,6 +2,9 @@ package io.github.indexercoordinator.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.NodeTarget;
+import io.github.indexercoordinator.cli.text.CommandOutput;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.terminal.Terminal;
 import java.util.Collection;
@@ -13,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** What subcommands have in common: the options of the root, and a terminal to write to. */
-abstract class Subcommand {
+abstract class Subcommand implements CommandOutput {
     final CoordinatorCommand root;
 
     @Spec
@@ -36,20 +39,20 @@ abstract class Subcommand {
         return NodeTarget.of(Optional.ofNullable(named), root.host().environment(), configuration.http());
     }
 
-    /** Prints lines as they are: JSON, or what has been made fit for a terminal already. */
-    final void print(Collection<String> lines) {
+    @Override
+    public final void print(Collection<String> lines) {
         lines.forEach(commandLine().getOut()::println);
         commandLine().getOut().flush();
     }
 
-    /** Tells a person something on standard output. */
-    final void say(String text) {
+    @Override
+    public final void say(String text) {
         commandLine().getOut().println(Terminal.text(text));
         commandLine().getOut().flush();
     }
 
-    /** Tells a person something on standard error. */
-    final void note(@Nullable String text) {
+    @Override
+    public final void note(@Nullable String text) {
         commandLine().getErr().println(Terminal.text(text));
         commandLine().getErr().flush();
     }

@@ -1,5 +1,12 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.CommandLoop;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.NodeTarget;
+import io.github.indexercoordinator.cli.client.TriggerRequest;
+import io.github.indexercoordinator.cli.trigger.TriggerReport;
+import io.github.indexercoordinator.cli.trigger.TriggerSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.trigger.TriggerSlot;

@@ -1,5 +1,10 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.CommandLoop;
+import io.github.indexercoordinator.cli.client.EventFeed;
+import io.github.indexercoordinator.cli.client.NodeTarget;
+import io.github.indexercoordinator.cli.text.EventText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.event.PrintableText;

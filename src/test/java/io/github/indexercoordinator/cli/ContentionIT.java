@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.cli.client.ExitCode;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.node.ServerDetails;

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import java.nio.file.Files;

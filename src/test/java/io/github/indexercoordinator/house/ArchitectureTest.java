@@ -31,6 +31,10 @@ final class ArchitectureTest {
     private static final List<String> STOREYS = List.of(
             "indexer",
             "cli",
+            "cli.trigger",
+            "cli.exec",
+            "cli.client",
+            "cli.text",
             "node",
             "door",
             "http",

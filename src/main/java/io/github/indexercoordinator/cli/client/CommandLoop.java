@@ -1,0 +1,78 @@
+package io.github.indexercoordinator.cli.client;
+
+import io.github.indexercoordinator.link.PacedAccepts;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.file.FileSystemOptions;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The one event loop that a short command works on, while its main thread waits. */
+public final class CommandLoop implements AutoCloseable {
+    private static final Duration CLOSING = Duration.ofSeconds(5);
+
+    private final Vertx vertx;
+    private final Context context;
+
+    /** Starts it; what a node needs and a command does not is left out, because most of a command's time is its start. */
+    public CommandLoop() {
+        this(0);
+    }
+
+    /** @param connectionLoops additional event loops for store connections */
+    public CommandLoop(int connectionLoops) {
+        // The JVM's own resolver: Vert.x's asks the network for what /etc/hosts answers.
+        System.setProperty("vertx.disableDnsResolver", "true");
+        // And that without a memory, for a server's address may move while a long command works.
+        System.setProperty("sun.net.inetaddr.ttl", "0");
+        vertx = PacedAccepts.vertx(
+                new VertxOptions()
+                        .setEventLoopPoolSize(1 + connectionLoops)
+                        .setWorkerPoolSize(1)
+                        .setInternalBlockingPoolSize(2)
+                        // Loading classes takes seconds on a busy host, and cron would mail the warning about it.
+                        .setMaxEventLoopExecuteTime(Long.MAX_VALUE)
+                        .setAddressResolverOptions(new AddressResolverOptions())
+                        .setFileSystemOptions(new FileSystemOptions()
+                                .setClassPathResolvingEnabled(false)
+                                .setFileCachingEnabled(false)),
+                null);
+        context = vertx.getOrCreateContext();
+    }
+
+    public Vertx vertx() {
+        return vertx;
+    }
+
+    /** Runs something on the loop, from any thread. */
+    public void hop(Runnable action) {
+        context.runOnContext(now -> action.run());
+    }
+
+    /** Runs work on the loop and waits for its result on the calling thread; throws what it fails with. */
+    public <T> T await(Supplier<Future<T>> work) throws Exception {
+        Promise<T> result = Promise.promise();
+        hop(() -> Future.succeededFuture().compose(start -> work.get()).onComplete(result));
+        try {
+            return result.future().toCompletionStage().toCompletableFuture().get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof Exception cause ? cause : failed;
+        }
+    }
+
+    @Override
+    public void close() {
+        // What does not close in a server's client must not keep a command from ending.
+        vertx.close()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .completeOnTimeout(null, CLOSING.toSeconds(), TimeUnit.SECONDS)
+                .join();
+    }
+}

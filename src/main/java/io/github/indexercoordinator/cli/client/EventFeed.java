@@ -1,0 +1,100 @@
+package io.github.indexercoordinator.cli.client;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.RedisSettings.Topology;
+import io.github.indexercoordinator.event.redis.EventNames;
+import io.github.indexercoordinator.link.LinkFailure;
+import io.github.indexercoordinator.link.RedisServer;
+import io.github.indexercoordinator.link.RedisSubscription;
+import io.github.indexercoordinator.link.RedisSubscription.Channel;
+import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.store.Addresses;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Hears the events of every node, and says where it has missed some. */
+public final class EventFeed implements RedisSubscription.Listener {
+    private static final int LARGEST_EVENT = 64 * 1024;
+
+    private final Consumer<JsonObject> events;
+    private final Consumer<String> notes;
+    private final Promise<Void> begun = Promise.promise();
+    private final RedisSubscription subscription;
+
+    /** @param notes hears what is no event, for people */
+    private EventFeed(
+            Vertx vertx, RedisServer redis, EventNames names, Consumer<JsonObject> events, Consumer<String> notes) {
+        this.events = events;
+        this.notes = notes;
+        subscription = new RedisSubscription(
+                vertx,
+                redis,
+                new SecureRandom(),
+                List.of(new Channel(names.channelPattern(), true, LARGEST_EVENT, this)));
+    }
+
+    /** Completes once subscribed. With Redlock every server has the events, so each is tried before this fails. */
+    public static Future<EventFeed> open(
+            Vertx vertx, Configuration configuration, Consumer<JsonObject> events, Consumer<String> notes) {
+        RedisServer redis = new Addresses(configuration).anyRedis("cli-events");
+        int servers = configuration.redis().topology() == Topology.REDLOCK
+                ? configuration.redis().uris().size()
+                : 1;
+        Supplier<Future<EventFeed>> attempt =
+                () -> new EventFeed(vertx, redis, Servers.eventNames(configuration), events, notes).subscribed();
+        Future<EventFeed> opened = attempt.get();
+        for (int i = 1; i < servers; i++) {
+            opened = opened.recover(down -> attempt.get());
+        }
+        // The caller must not continue on the context of a subscription that may be closed.
+        return Future.fromCompletionStage(opened.toCompletionStage(), vertx.getOrCreateContext());
+    }
+
+    private Future<EventFeed> subscribed() {
+        return begun.future().map(this).recover(cause -> close().transform(closed -> Future.failedFuture(cause)));
+    }
+
+    public Future<Void> close() {
+        return subscription.close();
+    }
+
+    @Override
+    public void confirmed() {
+        if (!begun.tryComplete()) {
+            notes.accept("reconnected; the history has the events that were missed");
+        }
+    }
+
+    @Override
+    public void lost(LinkFailure cause) {
+        if (!begun.tryFail(cause)) {
+            notes.accept("not receiving events: " + cause.getMessage());
+        }
+    }
+
+    @Override
+    public void message(String channel, Buffer payload) {
+        JsonObject event;
+        try {
+            event = new JsonObject(payload);
+        } catch (DecodeException | ClassCastException noEvent) {
+            return;
+        }
+        if (event.containsKey("event")) { // nodes are also asked for outputs there
+            events.accept(event);
+        }
+    }
+
+    @Override
+    public void oversized(String channel, int bytes) {
+        notes.accept("an event of " + bytes + " bytes on " + channel + " is too large and was ignored");
+    }
+}

@@ -1,0 +1,74 @@
+package io.github.indexercoordinator.cli.client;
+
+import io.github.indexercoordinator.config.Configuration.HttpSettings;
+import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.ServerUri;
+import io.github.indexercoordinator.http.TokenFile;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The node that is asked over HTTP.
+ *
+ * @param url with its port, and without a path
+ * @param token shown to it; {@link Secret#NONE}: none
+ */
+public record NodeTarget(URI url, Secret token) {
+    public static final String OPTION_HELP =
+            "The node to contact over HTTP when Redis is unavailable. Default: $$COORDINATOR_NODE, or the local node.";
+
+    private static final String VARIABLE = "COORDINATOR_NODE";
+
+    /**
+     * The node named by the user, else by the environment, else that of this host.
+     *
+     * @throws CommandFailure if what was named is no URL
+     */
+    public static NodeTarget of(Optional<String> named, Map<String, String> environment, HttpSettings http)
+            throws CommandFailure {
+        // The same variable may name this node in the configuration; only a URL is meant for us.
+        Optional<String> text =
+                named.or(() -> Optional.ofNullable(environment.get(VARIABLE)).filter(value -> value.contains("://")));
+        if (text.isPresent()) {
+            return new NodeTarget(parse(text.get()), http.token());
+        }
+        return new NodeTarget(ofThisHost(http), http.token().present() ? http.token() : made(environment));
+    }
+
+    private static URI ofThisHost(HttpSettings http) {
+        String host = Set.of("0.0.0.0", "::").contains(http.host()) ? "127.0.0.1" : http.host();
+        boolean bareIpv6 = host.contains(":") && !host.startsWith("[");
+        return URI.create("http://" + (bareIpv6 ? "[" + host + "]" : host) + ":" + http.port());
+    }
+
+    /** A path in it is not looked at. */
+    private static URI parse(String text) throws CommandFailure {
+        try {
+            ServerUri named = ServerUri.parse(text);
+            boolean encrypted = "https".equals(named.scheme());
+            if (encrypted || "http".equals(named.scheme())) {
+                int port = named.portOr(encrypted ? 443 : 80);
+                return URI.create(named.scheme() + "://" + named.host() + ":" + port);
+            }
+        } catch (IllegalArgumentException e) {
+            // Told below, as any other text that is no URL.
+        }
+        throw new CommandFailure(ExitCode.USAGE, "the node must be a URL such as http://web1:8085, not '" + text + "'");
+    }
+
+    /** The token that a node of this host and user has made; another host has another. */
+    private static Secret made(Map<String, String> environment) {
+        TokenFile file = TokenFile.usual(environment, Path.of(System.getProperty("user.home")));
+        try {
+            return Files.exists(file.path()) ? file.read() : Secret.NONE;
+        } catch (IOException e) {
+            // A node on loopback asks for none; another answers that it wants one.
+            return Secret.NONE;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.github.indexercoordinator.cli.client;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** A command's questions to the lock stores, from the connections to their end. Used on the command's own thread. */
+public final class StoreSession implements AutoCloseable {
+    /** For lock writes, lock reads and Magento's tables. */
+    private static final int MYSQL_CONNECTIONS = 3;
+
+    private final CommandLoop loop;
+    private final Servers servers;
+
+    private StoreSession(Configuration configuration, BootClock clock) throws Exception {
+        loop = new CommandLoop(connectionLoops(configuration));
+        servers = loop.await(() -> Future.succeededFuture(Servers.ofCommand(loop.vertx(), configuration, clock)));
+    }
+
+    /**
+     * MySQL statements are sent one at a time. On the command's own loop, the queued ones would time out while the
+     * command loads the classes to process an earlier response.
+     */
+    private static int connectionLoops(Configuration configuration) {
+        return configuration.mysql().isPresent() ? configuration.redis().uris().size() + MYSQL_CONNECTIONS : 0;
+    }
+
+    /**
+     * Begins one; the first question waits for the connections.
+     *
+     * @throws CommandFailure if this configuration has no store that other processes see
+     */
+    public static StoreSession open(Configuration configuration, BootClock clock) throws Exception {
+        if (!Servers.shared(configuration)) {
+            throw new CommandFailure(
+                    ExitCode.CONFIGURATION,
+                    "neither Redis nor MySQL is configured, so the locks are in the node's own memory; use the"
+                            + " node's HTTP API");
+        }
+        return new StoreSession(configuration, clock);
+    }
+
+    /**
+     * Asks, and waits for the answer.
+     *
+     * @throws CommandFailure if no store answers
+     */
+    public <T> T ask(Function<Servers, Future<T>> questions) throws Exception {
+        return loop.await(
+                () -> servers.up().compose(up -> questions.apply(servers)).recover(StoreSession::unanswered));
+    }
+
+    /** Asks as {@link #ask} does, but also when no store answers: what is asked must see to that itself. */
+    public <T> T whatever(Function<Servers, Future<T>> questions) throws Exception {
+        return loop.await(() ->
+                servers.fit().compose(fit -> servers.up().transform(tried -> questions.apply(servers))));
+    }
+
+    private static <T> Future<T> unanswered(Throwable cause) {
+        return Future.failedFuture(
+                cause instanceof CommandFailure || cause instanceof ConfigurationException
+                        ? cause
+                        : new CommandFailure(ExitCode.UNAVAILABLE, LockOperations.explain(cause)));
+    }
+
+    @Override
+    public void close() {
+        // The connections first: their links take an end that they did not ask for as a loss, and dial anew.
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        loop.hop(() -> servers.close().onComplete(done -> closed.complete(null)));
+        closed.join();
+        loop.close();
+    }
+}

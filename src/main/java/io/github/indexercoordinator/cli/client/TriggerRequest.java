@@ -1,0 +1,43 @@
+package io.github.indexercoordinator.cli.client;
+
+import io.github.indexercoordinator.trigger.TriggerParser;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What {@code trigger} asks for.
+ *
+ * @param id 1 to 128 printable ASCII characters
+ * @param patience how long to wait for the runs; empty: not at all
+ */
+public record TriggerRequest(List<String> indexers, String id, Optional<Duration> patience) {
+    private static final String SOURCE = "cli";
+
+    public TriggerRequest {
+        indexers = List.copyOf(indexers);
+        if (!TriggerParser.GOOD_ID.matcher(id).matches()) {
+            throw new IllegalArgumentException("--id takes 1 to 128 printable ASCII characters");
+        }
+    }
+
+    public TriggerRequest of(List<String> checked) {
+        return new TriggerRequest(checked, id, patience);
+    }
+
+    public boolean waits() {
+        return patience.isPresent();
+    }
+
+    /** The message for Redis. */
+    public JsonObject message() {
+        return body().put("indexer", new JsonArray(indexers));
+    }
+
+    /** The body for a node, whose URL names the indexer. */
+    JsonObject body() {
+        return new JsonObject().put("id", id).put("source", SOURCE);
+    }
+}

@@ -1,0 +1,223 @@
+package io.github.indexercoordinator.cli.exec;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.CommandLoop;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.text.HolderText;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.UnprovenEndException;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.LockStores.Member;
+import io.github.indexercoordinator.lock.Memory;
+import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.notify.PingVerticle;
+import io.github.indexercoordinator.run.Exec;
+import io.github.indexercoordinator.run.Exec.Result;
+import io.github.indexercoordinator.run.ExecMessages;
+import io.github.indexercoordinator.run.WorkHost;
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.VertxTimers;
+import io.vertx.core.Future;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** {@code exec} from the connection to the exit code. Used on the command's event loop. */
+public final class ExecSession implements Exec.Workload {
+    private static final int NOT_STARTED = 127;
+    /** How long the last ping may delay the exit. */
+    private static final Duration PING_PATIENCE = Duration.ofSeconds(30);
+
+    private final CommandLoop loop;
+    private final Exec.Order order;
+    private final List<String> command;
+    private final Optional<CommandLauncher> launcher;
+    private final BootClock clock;
+    private final ExecMessages messages;
+    private final Servers servers;
+    private final Exec exec;
+    private final PingVerticle pings;
+    /** A URL with a variable that only the node has cannot be called from here. */
+    private final List<String> pingWarnings;
+
+    private final Consumer<String> hints;
+    private final Consumer<String> alarms;
+    private volatile int signalled;
+    private volatile String silence = "";
+    private boolean lossReported;
+    private String lastWait = "";
+
+    /**
+     * One that has not begun.
+     *
+     * @param resumed the token of a run that goes on here
+     * @param launcher empty if the command is already running
+     * @param hints hears that the lock is held, but not in every store
+     * @param alarms hears that the lease was lost, and the command is being ended
+     */
+    public ExecSession(
+            CommandLoop loop,
+            Configuration configuration,
+            Exec.Order order,
+            List<String> command,
+            Optional<String> resumed,
+            Optional<CommandLauncher> launcher,
+            BootClock clock,
+            Memory memory,
+            Consumer<String> hints,
+            Consumer<String> alarms) {
+        this.loop = loop;
+        this.order = order;
+        this.command = command;
+        this.launcher = launcher;
+        this.clock = clock;
+        this.messages = new ExecMessages(order.target().named());
+        this.hints = hints;
+        this.alarms = alarms;
+        servers = Servers.ofCommand(loop.vertx(), configuration, clock);
+        SecureRandom random = new SecureRandom();
+        long pid = ProcessHandle.current().pid();
+        Iterator<String> token = resumed.stream().iterator();
+        WorkHost host = new WorkHost(
+                servers.locks(), servers.sessions(clock), new VertxTimers(loop.vertx()), clock, random, loop::hop);
+        exec = new Exec(
+                order,
+                host,
+                memory,
+                InstantSource.system(),
+                () -> token.hasNext() ? token.next() : OwnerToken.create(configuration.node(), pid, random),
+                this);
+        pings = new PingVerticle(new LiveConfiguration(configuration), servers.operations());
+        pingWarnings = configuration.warnings().stream()
+                .filter(warning ->
+                        warning.contains(" indexers." + order.target().primary() + ".ping: ")
+                                || warning.contains(" defaults.ping: "))
+                .toList();
+        servers.health().onRecovery(() -> loop.hop(exec::renewNow));
+    }
+
+    /** Fails with a {@link CommandFailure} if the command cannot be started, or its exit cannot be confirmed. */
+    public Future<Result> run() {
+        Signals.pass(signal -> loop.hop(() -> {
+            signalled = signal.exitCode();
+            if (!order.resumes()) { // else who has started the command passes them on, and a wait must not end
+                exec.signal(signal.name());
+            }
+        }));
+        return loop.vertx()
+                .deployVerticle(pings)
+                .compose(deployment -> servers.fit()
+                        .compose(fit -> servers.up().transform(tried -> exec.run()))
+                        .recover(cause -> Future.failedFuture(failure(cause)))
+                        .eventually(() -> pings.flush(PING_PATIENCE))
+                        .eventually(() -> loop.vertx().undeploy(deployment)))
+                .andThen(ended -> silence = silence())
+                .eventually(servers::close);
+    }
+
+    /** The exit code for the last signal that this process has received; 0 if there was none. */
+    int signalled() {
+        return signalled;
+    }
+
+    /** The exit code of a command that has ended, or of a wait that a signal has cancelled. */
+    public int exitCode(Result result) throws CommandFailure {
+        if (result instanceof Result.Ended ended) {
+            return ended.leaseLost() ? ExitCode.LOCK_LOST.value() : ended.exitCode();
+        }
+        if (result instanceof Result.Unanswered unanswered) {
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE,
+                    unanswered
+                            .reason()
+                            .map(reason -> "no lock store is available: " + reason)
+                            .orElse(silence));
+        }
+        return signalled;
+    }
+
+    private String silence() {
+        List<Member> members = servers.locks().members();
+        List<String> why = members.stream()
+                .flatMap(member -> servers.health().silence(member.name()).stream())
+                .toList();
+        String who = why.size() < members.size() ? "a required lock store is down: " : "no lock store responds: ";
+        return who + (why.isEmpty() ? "no reply within commandTimeout" : String.join("; ", why));
+    }
+
+    private static Throwable failure(Throwable cause) {
+        if (cause instanceof CommandStartException) {
+            return new CommandFailure(NOT_STARTED, String.valueOf(cause.getMessage()));
+        }
+        if (cause instanceof UnprovenEndException) {
+            return new CommandFailure(
+                    ExitCode.INTERNAL, cause.getMessage() + "; the lock is held until its lease expires");
+        }
+        return cause;
+    }
+
+    @Override
+    public GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException {
+        if (launcher.isEmpty()) {
+            return new RelayedExec(clock, loop).attach(run.token(), first, exec::signal);
+        }
+        return launcher.get().launch(order.target().command(run, command), first, line -> {});
+    }
+
+    @Override
+    public void waiting(List<Holder> holders) {
+        String line = HolderText.waitingFor(holders);
+        if (order.info().kind() == RunKind.DEPLOYMENT && !line.equals(lastWait)) {
+            lastWait = line;
+            hints.accept(line + "; new runs are held back");
+        }
+    }
+
+    @Override
+    public void slotRunStarted() {
+        pingWarnings.forEach(warning -> alarms.accept("warning: the ping is not sent: " + warning));
+        pings.started(order.target().primary());
+    }
+
+    @Override
+    public void slotRunEnded(boolean succeeded) {
+        pings.ended(order.target().primary(), succeeded);
+    }
+
+    @Override
+    public void storeMissing(String store, List<String> others) {
+        hints.accept(messages.storeMissing(store, servers.health().silence(store), others));
+    }
+
+    @Override
+    public void leaseLost(Lease.Loss how) {
+        lossReported = true;
+        alarms.accept(messages.leaseLost(how));
+    }
+
+    @Override
+    public void exited(GuardedProcess.Ending ending) {
+        if (order.resumes()) {
+            return; // the socket client reports these itself
+        }
+        if (!ending.byItself() && !lossReported) {
+            alarms.accept(messages.about("the guard process was terminated, so the command was stopped"));
+        }
+        if (ending.killedChildren()) {
+            alarms.accept(messages.about(ending.killedChildrenWarning()));
+        }
+    }
+}

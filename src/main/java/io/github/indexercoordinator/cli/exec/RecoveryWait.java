@@ -1,0 +1,65 @@
+package io.github.indexercoordinator.cli.exec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.time.BootClock;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes {@code exec} honor the wait after an empty Redis restart. A new JVM has not seen the restart, but the local node
+ * has, so it is asked before any lock is taken.
+ */
+public record RecoveryWait(Path socket, BootClock clock) {
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /**
+     * Blocks while the local node refuses new locks, and returns the patience that is left.
+     *
+     * @throws CommandFailure if it still refuses when the patience has run out
+     */
+    public Duration await(String lock, Duration patience) throws CommandFailure, InterruptedException {
+        Duration start = clock.now();
+        Duration left = patience;
+        for (Optional<String> reason = refusal(lock); reason.isPresent(); reason = refusal(lock)) {
+            if (left.isZero()) {
+                throw new CommandFailure(ExitCode.UNAVAILABLE, "no lock store is available: " + reason.get());
+            }
+            Thread.sleep(POLL_INTERVAL.toMillis());
+            left = Collections.max(
+                    List.of(Duration.ZERO, patience.minus(clock.now().minus(start))));
+        }
+        return left;
+    }
+
+    /** Why the local node refuses this lock; empty if it does not, or is down. */
+    public Optional<String> refusal(String lock) {
+        return CompletableFuture.supplyAsync(() -> ask("recovering " + lock))
+                .completeOnTimeout(Optional.empty(), REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join()
+                .filter(reply -> reply.startsWith("ok "))
+                .map(reply -> reply.substring("ok ".length()));
+    }
+
+    private Optional<String> ask(String request) {
+        try (SocketChannel node = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            node.write(UTF_8.encode(request + "\n"));
+            return Optional.ofNullable(new BufferedReader(Channels.newReader(node, UTF_8)).readLine());
+        } catch (IOException noNode) {
+            return Optional.empty();
+        }
+    }
+}

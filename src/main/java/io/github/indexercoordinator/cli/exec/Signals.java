@@ -1,0 +1,67 @@
+package io.github.indexercoordinator.cli.exec;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The signals that end a command from outside. Java has no public way to keep one from ending the JVM; {@code sun.misc.Signal} has
+ * been in every JDK since 1.2 and is called by reflection, because the compiler warns of its name.
+ */
+public final class Signals {
+    private static final int SIGNALLED = 128;
+    private static final List<Signal> PASSED_ON =
+            List.of(new Signal("HUP", 1), new Signal("INT", 2), new Signal("TERM", 15));
+
+    private Signals() {}
+
+    /** A signal's name, {@code INT}, and number, which POSIX fixes for these. */
+    public record Signal(String name, int number) {
+        /** What a process ends with that a signal has ended. */
+        public int exitCode() {
+            return SIGNALLED + number;
+        }
+    }
+
+    /**
+     * From now on, HUP, INT and TERM call the listener on a JVM thread instead of terminating the JVM.
+     *
+     * @return the names of the handled signals. The JVM cannot handle one that was ignored when it started.
+     */
+    @CanIgnoreReturnValue
+    public static Set<String> pass(Consumer<Signal> listener) {
+        Set<String> handled = new HashSet<>();
+        try {
+            for (Signal signal : PASSED_ON) {
+                if (pass(signal, listener)) {
+                    handled.add(signal.name());
+                }
+            }
+            return handled;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this JVM has no sun.misc.Signal", e);
+        }
+    }
+
+    private static boolean pass(Signal signal, Consumer<Signal> listener) throws ReflectiveOperationException {
+        Class<?> type = Class.forName("sun.misc.Signal");
+        Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
+        Object handler = Proxy.newProxyInstance(
+                Signals.class.getClassLoader(), new Class<?>[] {handlerType}, (proxy, method, arguments) -> {
+                    listener.accept(signal);
+                    return null;
+                });
+        Object raw = type.getConstructor(String.class).newInstance(signal.name());
+        try {
+            Object previous = type.getMethod("handle", type, handlerType).invoke(null, raw, handler);
+            return !handlerType.getField("SIG_IGN").get(null).equals(previous);
+        } catch (InvocationTargetException reserved) {
+            // The JVM was started with -Xrs.
+            return false;
+        }
+    }
+}

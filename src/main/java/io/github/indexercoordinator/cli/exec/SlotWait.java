@@ -1,0 +1,135 @@
+package io.github.indexercoordinator.cli.exec;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.CommandLoop;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.run.Exec.Result;
+import io.github.indexercoordinator.run.ExecMessages;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats the tries of an {@code exec --slot} until its command has run, or it is skipped or gives up. A minutely line
+ * piles up 60 waiting calls per server, so each try has its own store connections, and old calls try less often. The
+ * launcher's socket client waits in the same way.
+ */
+public final class SlotWait {
+    public static final Duration DEFAULT_PATIENCE = Duration.ofHours(1);
+
+    private static final Duration MIN_DELAY = Duration.ofMillis(500);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(10);
+    private static final int SIGNAL_CHECK_MS = 250;
+
+    private final CommandLoop loop;
+    private final BootClock clock;
+    private final ExecMessages messages;
+    private final Consumer<String> hints;
+    private final Consumer<String> errors;
+    private String lastReason = "";
+    private @Nullable ExecSession lastSession;
+
+    /** @param hints receives what {@code -q} suppresses */
+    public SlotWait(
+            CommandLoop loop, BootClock clock, ExecMessages messages, Consumer<String> hints, Consumer<String> errors) {
+        this.loop = loop;
+        this.clock = clock;
+        this.messages = messages;
+        this.hints = hints;
+        this.errors = errors;
+    }
+
+    /**
+     * Returns the exit code.
+     *
+     * @param sessions connects to the stores for one try
+     * @param calledAt by the boot clock
+     * @param recovery why the local node grants no lock after a store's restart, if that is so
+     */
+    public int run(
+            Supplier<ExecSession> sessions,
+            Duration calledAt,
+            Duration patience,
+            int gaveUpCode,
+            Supplier<Optional<String>> recovery)
+            throws Exception {
+        Duration deadline = calledAt.plus(patience);
+        while (true) {
+            Optional<String> recovering = recovery.get();
+            if (recovering.isPresent()) {
+                waitsFor(messages.about(recovering.get()));
+            } else {
+                ExecSession session = loop.await(() -> Future.succeededFuture(sessions.get()));
+                lastSession = session;
+                OptionalInt exitCode = exitCode(session, loop.await(session::run));
+                if (exitCode.isPresent()) {
+                    return exitCode.getAsInt();
+                }
+            }
+            Duration now = clock.now();
+            if (now.compareTo(deadline) >= 0) {
+                errors.accept(lastReason + "; gave up waiting, so the command was not started");
+                return gaveUpCode;
+            }
+            sleepUntil(Collections.min(List.of(deadline, now.plus(delay(now.minus(calledAt))))));
+            if (signalled() != 0) {
+                errors.accept(lastReason + "; stopped by a signal, so the command was not started");
+                return signalled();
+            }
+        }
+    }
+
+    /** Empty if the call keeps waiting. */
+    private OptionalInt exitCode(ExecSession session, Result result) throws CommandFailure {
+        if (result instanceof Result.SlotRefused refused) {
+            String reason = messages.slotRefused(refused);
+            if (refused.kind() == Decision.Kind.WAITS) {
+                waitsFor(reason);
+                return OptionalInt.empty();
+            }
+            boolean cancelled = refused.kind() == Decision.Kind.SETTLED;
+            (cancelled ? errors : hints).accept(reason);
+            return OptionalInt.of((cancelled ? ExitCode.LOCK_LOST : ExitCode.DONE).value());
+        }
+        // A store's recovery ends by itself, and a call that is already waiting outlasts an outage.
+        if (result instanceof Result.Unanswered unanswered
+                && (unanswered.reason().isPresent() || !lastReason.isEmpty())) {
+            waitsFor(messages.about(unanswered.reason().orElse("no lock store responds")));
+            return OptionalInt.empty();
+        }
+        return OptionalInt.of(session.exitCode(result));
+    }
+
+    private void waitsFor(String reason) {
+        if (!reason.equals(lastReason)) {
+            hints.accept(reason + "; waiting");
+        }
+        lastReason = reason;
+    }
+
+    /** Jitter keeps the calls of all servers from trying in step. */
+    private static Duration delay(Duration waited) {
+        Duration delay = Collections.min(List.of(MAX_DELAY, MIN_DELAY.plus(waited.dividedBy(10))));
+        return delay.minusMillis(ThreadLocalRandom.current().nextLong(delay.toMillis() / 4));
+    }
+
+    private void sleepUntil(Duration end) throws InterruptedException {
+        while (signalled() == 0 && clock.now().compareTo(end) < 0) {
+            Thread.sleep(SIGNAL_CHECK_MS);
+        }
+    }
+
+    /** The last session's signal handlers stay installed until the next try. */
+    private int signalled() {
+        return lastSession == null ? 0 : lastSession.signalled();
+    }
+}

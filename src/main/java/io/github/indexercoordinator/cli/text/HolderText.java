@@ -1,0 +1,56 @@
+package io.github.indexercoordinator.cli.text;
+
+import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.OwnerToken;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Says to a person who holds a lock. */
+public final class HolderText {
+    private HolderText() {}
+
+    /** {@code price is held by web2; its lease ends in 42 s unless it is renewed}. */
+    public static String line(Holder holder) {
+        if (holder.revoked()) {
+            return lock(holder) + " was revoked; it is free " + in(holder);
+        }
+        return lock(holder) + " is held by " + who(holder) + "; "
+                + holder.left()
+                        .map(left -> "its lease expires in " + EventText.seconds(left) + " unless it is renewed")
+                        .orElse("the lock has no expiry, so its owner must delete it");
+    }
+
+    /** {@code waiting for price on web2, stock on web1}. Each owner is named once, with its first lock. */
+    public static String waitingFor(List<Holder> holders) {
+        Map<String, String> byOwner = new LinkedHashMap<>();
+        holders.forEach(holder -> byOwner.putIfAbsent(
+                holder.owner(), lock(holder) + (holder.node().isPresent() ? " on " : ", held by ") + who(holder)));
+        return "waiting for " + String.join(", ", byOwner.values());
+    }
+
+    private static String lock(Holder holder) {
+        return holder.name().equals(Deployment.LOCK) ? "the lock of exec --all" : holder.name();
+    }
+
+    /** {@code ; its run 0123456789abcdef began 18 s ago}; nothing when it has no run. */
+    public static String run(Holder holder) {
+        return holder.intoRun()
+                .map(into -> "; its run " + OwnerToken.runId(holder.owner()) + " started " + TimeText.of(into) + " ago")
+                .orElse("");
+    }
+
+    /** {@code in 42 s}: when the lease ends. */
+    public static String in(Holder holder) {
+        return holder.left().map(left -> "in " + EventText.seconds(left)).orElse("only after release --force --now");
+    }
+
+    /** The holder's node, that somebody has revoked it, or the token of a program that is none of ours. */
+    public static String who(Holder holder) {
+        return holder.revoked()
+                ? "a revoked run"
+                : holder.node().orElseGet(() -> "'" + holder.owner() + "' (an external program)");
+    }
+}

@@ -1,0 +1,120 @@
+package io.github.indexercoordinator.cli.trigger;
+
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.text.EventText;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
+import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
+import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.trigger.KnownIndexers;
+import io.github.indexercoordinator.trigger.TriggerDecisions;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Collects the nodes' answers to a trigger for one job. One confirmation outweighs any number of refusals. */
+final class TriggerAnswers {
+    private final String job;
+    private final String triggerId;
+    /** By name, because callers that share a slot also receive the answers to each other's calls. */
+    private final Set<String> answered = new HashSet<>();
+
+    private final Map<SkipReason, Skipped> skips = new EnumMap<>(SkipReason.class);
+    private Optional<String> rejection = Optional.empty();
+    private boolean confirmed;
+    private long expected = Long.MAX_VALUE;
+
+    TriggerAnswers(String job, String triggerId) {
+        this.job = job;
+        this.triggerId = triggerId;
+    }
+
+    /** Sets how many clients received the trigger. Some of them may be dead, or not be nodes at all. */
+    void expect(long receivers) {
+        expected = receivers;
+    }
+
+    /** Records the event if it answers this trigger, and returns whether it does. */
+    boolean add(PublishedEvent published) {
+        CoordinatorEvent event = published.event();
+        if (!answers(event)) {
+            return false;
+        }
+        answered.add(published.node());
+        confirmed |= TriggerDecisions.confirms(event);
+        if (event instanceof Skipped skipped) {
+            skips.putIfAbsent(skipped.reason(), skipped);
+        } else if (event instanceof TriggerRejected rejected) {
+            rejection = Optional.of(
+                    namesThisJobAsUnknown(rejected)
+                            ? "no running node knows this job; reload or restart the nodes"
+                            : "rejected by " + published.node() + ": " + rejected.error());
+        }
+        return true;
+    }
+
+    private boolean answers(CoordinatorEvent event) {
+        if (event instanceof TriggerRejected rejected) {
+            // Older nodes reject a future slot without a trigger id, but quote it in the error.
+            boolean ours = rejected.triggerId()
+                    .map(triggerId::equals)
+                    .orElseGet(() -> rejected.error().contains(", " + triggerId + ","));
+            return ours && (!KnownIndexers.isUnknownError(rejected.error()) || namesThisJobAsUnknown(rejected));
+        }
+        Optional<String> id = Optional.of(triggerId);
+        return (event instanceof LockWon won && won.run().triggerId().equals(id))
+                || (event instanceof Queued queued && queued.triggerId().equals(id))
+                || (event instanceof Skipped skipped && skipped.triggerId().equals(id));
+    }
+
+    private boolean namesThisJobAsUnknown(TriggerRejected rejected) {
+        return rejected.error().startsWith(KnownIndexers.unknownName(job));
+    }
+
+    boolean confirmed() {
+        return confirmed;
+    }
+
+    boolean complete() {
+        return answered.size() >= expected;
+    }
+
+    boolean skippedAs(SkipReason reason) {
+        return skips.containsKey(reason);
+    }
+
+    /** The result if the trigger was skipped because of a pause or a run that it did not cause. */
+    Optional<Verdict> skip() {
+        if (skippedAs(SkipReason.DUPLICATE)) {
+            return Optional.empty();
+        }
+        return Stream.of(SkipReason.HELD, SkipReason.PAUSED)
+                .flatMap(reason -> Stream.ofNullable(skips.get(reason)))
+                .findFirst()
+                .map(skipped -> Verdict.result(ExitCode.HELD, "skipped: " + EventText.whySkipped(skipped)));
+    }
+
+    /** Why no node accepted the trigger; empty if none refused it. */
+    Optional<Verdict> refusal() {
+        if (skippedAs(SkipReason.GIVEN_UP)) {
+            return Optional.of(
+                    Verdict.refusal(ExitCode.RUN_FAILED, "given up: the run was interrupted and will not be repeated"));
+        }
+        return unavailable(SkipReason.UNAVAILABLE, "a lock store is unavailable or rejects writes")
+                .or(() -> unavailable(SkipReason.DRAINING, "the nodes that could run it are shutting down"))
+                .or(() -> rejection.map(error -> Verdict.refusal(ExitCode.USAGE, error)))
+                .or(() -> unavailable(SkipReason.NOT_ELIGIBLE, "none of the nodes that may run this job is up"));
+    }
+
+    private Optional<Verdict> unavailable(SkipReason reason, String cause) {
+        return skippedAs(reason)
+                ? Optional.of(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: " + cause))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,231 @@
+package io.github.indexercoordinator.cli.trigger;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.NodeTarget;
+import io.github.indexercoordinator.cli.client.TriggerRequest;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.RedisSettings.Topology;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.history.FleetHistory;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.Timers;
+import io.github.indexercoordinator.time.VertxTimers;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One call of {@code trigger}, from connecting to the exit code. Used on the command's event loop. */
+public final class TriggerSession {
+    private static final Duration RECOVERY_MARGIN = Duration.ofSeconds(2);
+
+    private final Configuration configuration;
+    private final TriggerRequest request;
+    private final NodeTarget node;
+    private final TriggerReport report;
+    private final TriggerTransport transport;
+    private final Timers timers;
+    private final BootClock clock;
+
+    /** For each job that cannot start before this process has exited, the lock that its caller holds. */
+    private final Map<String, String> heldByCaller = new HashMap<>();
+
+    private final Map<String, TriggerWait> waits = new LinkedHashMap<>();
+
+    public TriggerSession(
+            Vertx vertx,
+            Configuration configuration,
+            TriggerRequest request,
+            NodeTarget node,
+            BootClock clock,
+            TriggerReport report) {
+        this.configuration = configuration;
+        this.request = request;
+        this.node = node;
+        this.report = report;
+        transport = new TriggerTransport(vertx, configuration, clock, request, node);
+        timers = new VertxTimers(vertx);
+        this.clock = clock;
+    }
+
+    /**
+     * Completes with the exit code. Fails with a {@link CommandFailure} if no node accepted one of the jobs.
+     *
+     * @param callerToken the owner token of the run or {@code exec} that this command is part of
+     */
+    public Future<ExitCode> run(Optional<String> callerToken) {
+        return callerToken
+                .filter(token -> request.waits())
+                .<Future<?>>map(token -> findLocksOf(token).compose(found -> markAwaited()))
+                .orElseGet(Future::succeededFuture)
+                .andThen(found -> request.indexers().forEach(this::prepareWait))
+                .compose(prepared -> send())
+                .compose(sent -> Future.all(
+                        request.indexers().stream().map(this::verdict).toList()))
+                .compose(all -> exitCode(all.list()))
+                .eventually(transport::close);
+    }
+
+    /** Never fails. */
+    private Future<?> findLocksOf(String token) {
+        List<Future<?>> reads = new ArrayList<>();
+        for (String job : request.indexers()) {
+            IndexerSettings settings = requireNonNull(configuration.indexers().get(job));
+            Stream.concat(settings.lockNames().stream(), Stream.of(Deployment.LOCK))
+                    .forEach(lock -> reads.add(transport.status(lock).map(status -> {
+                        if (status.holder()
+                                .filter(holder -> holder.owner().equals(token))
+                                .isPresent()) {
+                            heldByCaller.merge(job, lock, (one, other) -> one.equals(Deployment.LOCK) ? one : other);
+                        }
+                        return null;
+                    })));
+        }
+        return Future.join(reads).otherwiseEmpty();
+    }
+
+    /** Never fails. */
+    private Future<?> markAwaited() {
+        return Future.join(request.indexers().stream()
+                        .filter(job -> !heldByCaller.containsKey(job))
+                        .map(transport::markAwaited)
+                        .toList())
+                .otherwiseEmpty();
+    }
+
+    /** A job that the caller blocks is still triggered, so that it runs afterwards. */
+    private void prepareWait(String job) {
+        TriggerRequest own = heldByCaller.containsKey(job)
+                ? new TriggerRequest(request.indexers(), request.id(), Optional.empty())
+                : request;
+        waits.put(job, new TriggerWait(job, own, new JobSource(job), timers, clock, report::event));
+    }
+
+    private Verdict unlessBlockedByCaller(String job, Verdict verdict) {
+        String lock = heldByCaller.get(job);
+        if (lock == null || verdict.exitCode() != ExitCode.DONE) {
+            return verdict;
+        }
+        return Verdict.refusal(
+                ExitCode.HELD,
+                "--wait would never end, because this command runs inside the exec or run that holds "
+                        + (lock.equals(Deployment.LOCK) ? "all locks" : lock)
+                        + "; the trigger was sent, and a queued run starts after that has ended."
+                        + " Remove --wait, or move this command outside");
+    }
+
+    private Future<Void> send() {
+        if (configuration.redis().topology() == Topology.NONE) {
+            return askNode(FleetHistory.NO_REDIS);
+        }
+        return transport
+                .subscribe(this::onEvent)
+                .compose(subscribed -> transport.publish().transform(this::published));
+    }
+
+    private Future<Void> published(AsyncResult<Long> subscribers) {
+        if (subscribers.failed()) {
+            return askNode(FleetHistory.redisUnavailable(subscribers.cause()));
+        }
+        if (subscribers.result() == 0) {
+            return askNode("no node is subscribed to " + transport.channel());
+        }
+        waits.values().forEach(wait -> wait.published(subscribers.result()));
+        return Future.succeededFuture();
+    }
+
+    private Future<Void> askNode(String reason) {
+        waits.values().forEach(wait -> wait.askNode(reason));
+        return Future.succeededFuture();
+    }
+
+    private void onEvent(JsonObject json) {
+        EventReader.read(json).ifPresent(event -> waits.values().forEach(wait -> wait.onEvent(event)));
+    }
+
+    private Future<Verdict> verdict(String job) {
+        TriggerWait wait = requireNonNull(waits.get(job));
+        return wait.verdict()
+                .map(verdict -> unlessBlockedByCaller(job, verdict))
+                .compose(verdict -> {
+                    Future<?> explained = wait.paused() && !report.silent()
+                            ? transport.status(job).onSuccess(report::paused)
+                            : Future.succeededFuture();
+                    return explained.transform(done -> {
+                        report.decided(job, verdict);
+                        return Future.succeededFuture(verdict);
+                    });
+                });
+    }
+
+    /** The first non-zero code counts. Refusals become one line, in which jobs with the same cause are grouped. */
+    private Future<ExitCode> exitCode(List<Verdict> verdicts) {
+        ExitCode code = verdicts.stream()
+                .map(Verdict::exitCode)
+                .filter(each -> each != ExitCode.DONE)
+                .findFirst()
+                .orElse(ExitCode.DONE);
+        Map<String, List<String>> jobsByCause = new LinkedHashMap<>();
+        for (int i = 0; i < verdicts.size(); i++) {
+            if (verdicts.get(i).kind() == Verdict.Kind.REFUSAL) {
+                jobsByCause
+                        .computeIfAbsent(verdicts.get(i).message(), cause -> new ArrayList<>())
+                        .add(request.indexers().get(i));
+            }
+        }
+        String line = jobsByCause.entrySet().stream()
+                .map(cause -> String.join(", ", cause.getValue()) + ": " + cause.getKey())
+                .collect(Collectors.joining("; "));
+        return line.isEmpty()
+                ? Future.succeededFuture(code)
+                : Future.failedFuture(new CommandFailure(code, PrintableText.escaped(line)));
+    }
+
+    private final class JobSource implements TriggerWait.Source {
+        private final String job;
+
+        JobSource(String job) {
+            this.job = job;
+        }
+
+        @Override
+        public Future<TriggerState> state() {
+            return transport.state(job);
+        }
+
+        @Override
+        public Future<History.Page> history(TriggerState state) {
+            return transport.history(job, state);
+        }
+
+        @Override
+        public Future<Optional<JsonObject>> askNode(String reason) {
+            return transport.askNode(job).onSuccess(decision -> report.sentOverHttp(job, node, reason));
+        }
+
+        @Override
+        public Duration recovery() {
+            Duration once = requireNonNull(configuration.indexers().get(job))
+                    .heartbeat()
+                    .plus(configuration.redis().commandTimeout());
+            // Such a node may wait twice. Only a caller that waits for the run anyway is kept that long.
+            return once.multipliedBy(request.waits() ? 2 : 1).plus(RECOVERY_MARGIN);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.github.indexercoordinator.cli.trigger;
+
+import io.github.indexercoordinator.cli.text.EventText;
+import io.github.indexercoordinator.cli.trigger.ObservedRun.Origin;
+import io.github.indexercoordinator.cli.trigger.ObservedRun.Stage;
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.RunStats;
+import io.github.indexercoordinator.lock.TriggerRequest;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a job's ledger says about one trigger.
+ *
+ * @param last the job's newest run; empty if there is none
+ * @param previous the last completed job run, if a newer run or lock has replaced it and its outcome is still known
+ * @param locked whether the job's lock is held
+ * @param wanted the smallest fence of a run that answers the trigger; empty if the ledger does not know the trigger,
+ *     or if it was read through a node
+ * @param done whether such a run has completed
+ * @param cancelledBy the operator who cancelled the trigger, which also makes it done
+ * @param retryPending whether the job's last failure is not final yet
+ * @param lost whether the ledger has neither the trigger nor a pending run that would answer it
+ */
+record TriggerState(
+        Optional<ObservedRun> last,
+        Optional<ObservedRun> previous,
+        boolean locked,
+        Optional<Long> wanted,
+        boolean done,
+        Optional<String> cancelledBy,
+        boolean retryPending,
+        boolean lost) {
+    /** @param remember how long the nodes treat a trigger id as used */
+    static TriggerState of(LockStatus status, String triggerId, Duration remember) {
+        Ledger ledger = status.ledger();
+        RunInfo info = ledger.last().info();
+        long oldest = status.clock() - remember.toMillis() * 1000;
+        Optional<Long> wanted = Optional.ofNullable(ledger.ids().get(TriggerRequest.key(triggerId)))
+                .filter(fence -> fence > oldest);
+        boolean retryPending = Retry.outstanding(ledger).isPresent();
+        ObservedRun last = new ObservedRun(
+                ledger.fence(),
+                info.trigger(),
+                Origin.of(info.kind(), info.source(), !info.previousRun().isEmpty()),
+                stage(info.outcome(), ledger.fence() <= ledger.settled(), retryPending),
+                info.outcome(),
+                info.failures().error());
+        return new TriggerState(
+                Optional.of(last).filter(run -> run.fence() > 0),
+                ledger.fence() > ledger.settled() ? awaitingRetry(ledger).or(() -> archived(ledger)) : Optional.empty(),
+                status.holder().isPresent(),
+                wanted,
+                wanted.isPresent() && status.done(triggerId),
+                wanted.flatMap(known -> status.cancelledBy(triggerId)),
+                retryPending,
+                wanted.isEmpty() && !ledger.owed());
+    }
+
+    private static Optional<ObservedRun> awaitingRetry(Ledger ledger) {
+        return Retry.outstanding(ledger)
+                .map(retry -> new ObservedRun(
+                        retry.fence(),
+                        retry.triggerId(),
+                        retry.number() > 1 ? Origin.RETRY : Origin.TRIGGER,
+                        Stage.AWAITS_RETRY,
+                        RunOutcome.FAILED.label(),
+                        ""));
+    }
+
+    private static Optional<ObservedRun> archived(Ledger ledger) {
+        return RunStats.endingWith(ledger, ledger.settled()).map(stats -> {
+            // The ledger keeps a run's trigger until the next one arrives.
+            boolean named = !ledger.owed() && ledger.next().at() == stats.startedAt();
+            RunOutcome outcome = stats.succeededAt() == stats.endedAt() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
+            return new ObservedRun(
+                    ledger.settled(),
+                    named ? ledger.next().trigger() : "",
+                    Origin.TRIGGER,
+                    Stage.FINAL,
+                    outcome.label(),
+                    "");
+        });
+    }
+
+    /** Reads the response to {@code GET /api/indexers/JOB?triggerId=ID}. */
+    static TriggerState of(JsonObject status) {
+        boolean done = Boolean.TRUE.equals(status.getValue("done"));
+        boolean retryPending = Boolean.TRUE.equals(status.getValue("retryPending"));
+        Optional<ObservedRun> last = Optional.ofNullable(status.getJsonObject("lastRun"))
+                .map(run -> {
+                    String source = RunKind.sourceIn(run);
+                    String outcome = EventText.of(run, "outcome");
+                    return new ObservedRun(
+                            run.getLong("fence", 0L),
+                            EventText.of(run, "triggerId"),
+                            Origin.of(RunKind.of(source), source, run.getInteger("attempt", 1) > 1),
+                            stage(outcome, done, retryPending),
+                            outcome,
+                            EventText.of(run, "error"));
+                });
+        boolean lost = last.isEmpty() && status.getValue("waiting") == null;
+        return new TriggerState(
+                last,
+                Optional.empty(),
+                status.getBoolean("held"),
+                Optional.empty(),
+                done,
+                Optional.ofNullable(status.getString("cancelledBy")),
+                retryPending,
+                lost);
+    }
+
+    private static Stage stage(String outcome, boolean settled, boolean retryPending) {
+        if (outcome.isEmpty()) {
+            return Stage.RUNNING;
+        }
+        if (!settled) {
+            return Stage.AWAITS_REPEAT;
+        }
+        return retryPending ? Stage.AWAITS_RETRY : Stage.FINAL;
+    }
+
+    /** Whether a node has stored the trigger, which confirms it even if the node's event was lost. */
+    boolean accepted() {
+        return wanted.isPresent() || done;
+    }
+}

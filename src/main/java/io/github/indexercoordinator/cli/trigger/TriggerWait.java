@@ -1,0 +1,334 @@
+package io.github.indexercoordinator.cli.trigger;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.TriggerRequest;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
+import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.Timers;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Waits for a node's decision on a trigger for one job and, with {@code --wait}, for the outcome of its run. Events
+ * can be lost, so it also polls the ledger. Used from one Vert.x context.
+ */
+final class TriggerWait {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    /** Longer than a healthy node takes to answer, or to repeat a run whose lock is free. */
+    private static final Duration SILENCE = Duration.ofSeconds(10);
+    /** After a store has lost a queued trigger, a node that remembers it stores it again within about one TTL. */
+    private static final Duration RESTORE_TIME = Duration.ofMinutes(5);
+
+    /** The fleet, as far as this trigger and job are concerned. */
+    interface Source {
+        /** Reads the ledger; fails if it is unreachable. */
+        Future<TriggerState> state();
+
+        /** The job's recent events, newest first; fails if they are unreachable. */
+        Future<History.Page> history(TriggerState state);
+
+        /**
+         * Sends the trigger to one node over HTTP. Completes with its decision, if it made one in time.
+         *
+         * @param reason why Redis was not enough
+         */
+        Future<Optional<JsonObject>> askNode(String reason);
+
+        /** How long an older node may keep a trigger without answering after a lock store has lost its data. */
+        Duration recovery();
+    }
+
+    private final String job;
+    private final TriggerRequest request;
+    private final Source source;
+    private final Timers timers;
+    private final BootClock clock;
+    private final Consumer<PublishedEvent> listener;
+    private final TriggerAnswers answers;
+    private final AwaitedRun run;
+    private final Promise<Verdict> verdict = Promise.promise();
+    private Duration lastProgress;
+    private boolean started;
+    private boolean nodeAsked;
+    private boolean requestInFlight;
+    /** Whether the ledger has shown the trigger. */
+    private boolean stored;
+
+    /** @param listener receives the events that concern this trigger */
+    TriggerWait(
+            String job,
+            TriggerRequest request,
+            Source source,
+            Timers timers,
+            BootClock clock,
+            Consumer<PublishedEvent> listener) {
+        this.job = job;
+        this.request = request;
+        this.source = source;
+        this.timers = timers;
+        this.clock = clock;
+        this.listener = listener;
+        answers = new TriggerAnswers(job, request.id());
+        run = new AwaitedRun(request.id());
+        lastProgress = clock.now();
+    }
+
+    /** Never fails. */
+    Future<Verdict> verdict() {
+        return verdict.future();
+    }
+
+    boolean paused() {
+        return answers.skippedAs(SkipReason.PAUSED);
+    }
+
+    /** Starts waiting after Redis has delivered the trigger to this many subscribers. */
+    void published(long subscribers) {
+        start();
+        answers.expect(subscribers);
+        evaluateAnswers();
+    }
+
+    /** Sends the trigger over HTTP. It keeps its id, so it cannot cause a second run. */
+    void askNode(String reason) {
+        start();
+        nodeAsked = true;
+        requestInFlight = true;
+        source.askNode(reason)
+                .onSuccess(decision -> {
+                    requestInFlight = false;
+                    lastProgress = clock.now();
+                    answers.expect(1);
+                    decision.flatMap(EventReader::read).ifPresent(this::onEvent);
+                })
+                .onFailure(cause -> {
+                    requestInFlight = false;
+                    if (!confirmed()) {
+                        boolean rejected =
+                                cause instanceof CommandFailure failure && failure.exitCode() == ExitCode.USAGE.value();
+                        decide(Verdict.refusal(
+                                rejected ? ExitCode.USAGE : ExitCode.UNAVAILABLE, reason + "; " + cause.getMessage()));
+                    }
+                });
+    }
+
+    private void start() {
+        if (started) {
+            return;
+        }
+        started = true;
+        lastProgress = clock.now();
+        request.patience()
+                .ifPresent(limit -> timers.after(
+                        limit,
+                        () -> decide(
+                                confirmed()
+                                        ? Verdict.result(
+                                                ExitCode.ELAPSED, "did not finish within " + TimeText.fine(limit))
+                                        : Verdict.refusal(ExitCode.ELAPSED, unanswered(limit)))));
+        pollLater();
+    }
+
+    /** Takes any event of the fleet. */
+    void onEvent(PublishedEvent published) {
+        CoordinatorEvent event = published.event();
+        if (decided() || !event.indexer().map(job::equals).orElse(true)) {
+            return;
+        }
+        boolean answer = answers.add(published);
+        if (answer && event instanceof Queued queued) {
+            run.queued(queued.since());
+        }
+        boolean progress = ObservedRun.of(event).filter(run::observe).isPresent();
+        if (answer || progress) {
+            listener.accept(published);
+            lastProgress = clock.now();
+            evaluateAnswers();
+        }
+    }
+
+    private void evaluateAnswers() {
+        if (confirmed() && !request.waits()) {
+            decide(Verdict.result(ExitCode.DONE, "trigger confirmed"));
+        } else if (answers.skippedAs(SkipReason.GIVEN_UP)) {
+            answers.refusal().ifPresent(this::decide);
+        } else if (run.following()) {
+            run.verdict().ifPresent(this::decide);
+        } else if (answers.complete() || answers.skippedAs(SkipReason.DUPLICATE)) {
+            poll();
+        }
+    }
+
+    private boolean confirmed() {
+        return answers.confirmed() || run.following() || stored;
+    }
+
+    private void pollLater() {
+        timers.after(POLL_INTERVAL, () -> {
+            if (!decided()) {
+                poll();
+                pollLater();
+            }
+        });
+    }
+
+    private void poll() {
+        if (requestInFlight || decided()) {
+            return;
+        }
+        requestInFlight = true;
+        source.state().compose(state -> learn(state).map(state)).onComplete(polled -> {
+            requestInFlight = false;
+            if (!decided()) {
+                evaluate(Optional.ofNullable(polled.result()));
+            }
+        });
+    }
+
+    private Future<Void> learn(TriggerState state) {
+        stored |= state.accepted();
+        boolean skipped = answers.skip().isPresent() && !run.following();
+        if (!skipped) {
+            state.wanted().ifPresent(state.done() ? run::wants : run::queued);
+        }
+        // A finished run with our id may stem from an earlier use of that id, which the nodes no longer remember.
+        Optional<ObservedRun> last = state.last()
+                .filter(newest ->
+                        state.accepted() || run.following() || newest.outcome().isEmpty());
+        boolean ourSuccess = last.filter(newest -> newest.triggerId().equals(request.id())
+                        && newest.verdict().exitCode() == ExitCode.DONE)
+                .isPresent();
+        boolean needsHistory = request.waits() && state.done() && !ourSuccess && !followsRetries(state);
+        Future<Void> replayed = needsHistory ? replayHistory(state, skipped) : Future.succeededFuture();
+        return replayed.map(ready -> {
+            if (state.accepted() || run.following()) {
+                state.previous().ifPresent(run::observe);
+            }
+            last.filter(run::observe).ifPresent(news -> lastProgress = clock.now());
+            return null;
+        });
+    }
+
+    /** Finds a run that the ledger has replaced by a later one, and the output of a failed run. */
+    private Future<Void> replayHistory(TriggerState state, boolean skipped) {
+        return source.history(state)
+                .map(page -> {
+                    List<PublishedEvent> events = new ArrayList<>(page.published());
+                    Collections.reverse(events);
+                    for (PublishedEvent published : events) {
+                        ObservedRun.of(published.event()).ifPresent(past -> {
+                            if (page.complete() && !skipped) {
+                                // The history reaches back to before the trigger, so the next job run in it is the
+                                // answer.
+                                state.wanted()
+                                        .filter(wanted -> past.fence() < wanted)
+                                        .ifPresent(run::queued);
+                            }
+                            if (run.observe(past)) {
+                                listener.accept(published);
+                            }
+                        });
+                    }
+                    return page;
+                })
+                .otherwiseEmpty()
+                .mapEmpty();
+    }
+
+    /** @param state empty if the ledger is unreachable */
+    private void evaluate(Optional<TriggerState> state) {
+        if (!confirmed()) {
+            evaluateUnconfirmed(state);
+        } else if (!request.waits() || run.verdict().isPresent()) {
+            evaluateAnswers();
+        } else if (state.flatMap(TriggerState::cancelledBy).isPresent()) {
+            decide(Verdict.result(
+                    ExitCode.LOCK_LOST,
+                    "cancelled by " + state.get().cancelledBy().get()));
+        } else if (run.following()) {
+            state.ifPresentOrElse(this::evaluateRun, () -> lastProgress = clock.now());
+        } else if (answers.skip().isPresent()) {
+            // The node that won the race for this trigger may not have answered yet.
+            if (answers.complete() || silentFor(POLL_INTERVAL)) {
+                answers.skip().ifPresent(this::decide);
+            }
+        } else if (state.isPresent()) {
+            decide(
+                    Verdict.result(
+                            ExitCode.UNAVAILABLE,
+                            "this trigger has already run, but the outcome is unknown: it is no longer in the ledger or the history"));
+        } else if (silentFor(SILENCE)) {
+            decide(Verdict.result(
+                    ExitCode.UNAVAILABLE,
+                    "this trigger has already run, but no lock store is available to read the outcome"));
+        }
+    }
+
+    private void evaluateUnconfirmed(Optional<TriggerState> state) {
+        boolean mayHaveLostData = state.filter(known -> known.last().isEmpty()).isPresent();
+        Duration limit = mayHaveLostData && source.recovery().compareTo(SILENCE) > 0 ? source.recovery() : SILENCE;
+        if (!answers.complete() && !silentFor(limit)) {
+            return;
+        }
+        Optional<Verdict> refusal = answers.refusal();
+        if (refusal.isPresent() || nodeAsked) {
+            decide(refusal.orElseGet(
+                    () -> Verdict.refusal(ExitCode.UNAVAILABLE, unanswered(limit) + "; the job may not run")));
+        } else {
+            askNode(unanswered(limit));
+        }
+    }
+
+    private void evaluateRun(TriggerState state) {
+        boolean finished = state.done() && !followsRetries(state);
+        boolean queued = !run.started() && !state.lost();
+        boolean betweenAttempts = run.awaitsRetry() && state.retryPending();
+        if (!finished && (state.locked() || queued || betweenAttempts)) {
+            lastProgress = clock.now();
+        } else if (finished && silentFor(SILENCE)) {
+            decide(Verdict.result(ExitCode.UNAVAILABLE, "the run has finished, but its outcome is unknown"));
+        } else if (run.started() && silentFor(SILENCE)) {
+            run.notRepeated().ifPresent(this::decide);
+        } else if (silentFor(RESTORE_TIME)) {
+            decide(Verdict.result(
+                    ExitCode.UNAVAILABLE, "the lock store has lost the queued trigger; the job may not run"));
+        }
+    }
+
+    /** Whether the job's pending retry concerns the awaited run, and not a later trigger's. */
+    private boolean followsRetries(TriggerState state) {
+        return state.retryPending()
+                && run.following()
+                && state.last().filter(run::isBehind).isEmpty();
+    }
+
+    private static String unanswered(Duration limit) {
+        return "no node confirmed the trigger within " + TimeText.fine(limit);
+    }
+
+    private boolean silentFor(Duration time) {
+        return clock.now().minus(lastProgress).compareTo(time) >= 0;
+    }
+
+    private boolean decided() {
+        return verdict.future().isComplete();
+    }
+
+    private void decide(Verdict result) {
+        verdict.tryComplete(result);
+    }
+}

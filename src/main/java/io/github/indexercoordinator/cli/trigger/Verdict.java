@@ -1,0 +1,27 @@
+package io.github.indexercoordinator.cli.trigger;
+
+import io.github.indexercoordinator.cli.client.ExitCode;
+
+/**
+ * The result of a trigger for one job.
+ *
+ * @param message the explanation, without the job's name
+ */
+record Verdict(ExitCode exitCode, Kind kind, String message) {
+    /** Determines where the message is printed. */
+    enum Kind {
+        /** A node's decision, or the outcome of a run. */
+        RESULT,
+
+        /** No node accepted the trigger. */
+        REFUSAL
+    }
+
+    static Verdict result(ExitCode exitCode, String message) {
+        return new Verdict(exitCode, Kind.RESULT, message);
+    }
+
+    static Verdict refusal(ExitCode exitCode, String message) {
+        return new Verdict(exitCode, Kind.REFUSAL, message);
+    }
+}

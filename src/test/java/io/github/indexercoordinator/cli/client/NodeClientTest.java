@@ -1,0 +1,107 @@
+package io.github.indexercoordinator.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.indexercoordinator.config.Configuration.HttpSettings;
+import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.history.NodeApiHistory;
+import io.github.indexercoordinator.http.HttpVerticle;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Commands show that they know the token, and never the token: while a node is down anybody may listen on its port. */
+@ExtendWith(VertxExtension.class)
+class NodeClientTest {
+    private static final Secret TOKEN = new Secret("known-to-nodes");
+
+    private final List<String> shown = new CopyOnWriteArrayList<>();
+
+    @Test
+    void aNodeBelievesWhoKnowsItsToken(Vertx vertx) throws Exception {
+        assertEquals(new JsonObject().put("a", 1), ask(vertx, node(vertx), TOKEN));
+        assertEquals(1, shown.size());
+        assertFalse(shown.get(0).contains(TOKEN.value()), shown.get(0));
+    }
+
+    @Test
+    void andNobodyElse(Vertx vertx) throws Exception {
+        int port = node(vertx);
+        Exception refused = assertThrows(CommandFailure.class, () -> ask(vertx, port, new Secret("a guess")));
+        assertTrue(String.valueOf(refused.getMessage()).contains("http.token"), refused.getMessage());
+        assertEquals(List.of(), shown);
+    }
+
+    @Test
+    void whoeverListensInItsPlaceLearnsNothing(Vertx vertx) throws Exception {
+        int port = vertx.createHttpServer()
+                .requestHandler(NodeClientTest.this::wantTheToken)
+                .listen(0, "127.0.0.1")
+                .await(10, TimeUnit.SECONDS)
+                .actualPort();
+        assertThrows(CommandFailure.class, () -> ask(vertx, port, TOKEN));
+        assertEquals(2, shown.size());
+        assertTrue(shown.stream().noneMatch(header -> header.contains(TOKEN.value())), shown.toString());
+    }
+
+    @Test
+    void aLockThatAProgramHasNamedIsAskedForByItsWholeName(Vertx vertx) throws Exception {
+        int port = vertx.createHttpServer()
+                .requestHandler(request -> {
+                    shown.add(request.getParam("indexer"));
+                    request.response().end("{\"events\": []}").onFailure(Throwable::printStackTrace);
+                })
+                .listen(0, "127.0.0.1")
+                .await(10, TimeUnit.SECONDS)
+                .actualPort();
+        new NodeApiHistory(client(vertx, port, Secret.NONE)::find)
+                .read(new History.Query(Optional.of("app_lock:a&b#c+d%20"), Instant.EPOCH, 10, false))
+                .await(20, TimeUnit.SECONDS);
+        assertEquals(List.of("app_lock:a&b#c+d%20"), shown);
+    }
+
+    private void wantTheToken(HttpServerRequest request) {
+        shown.add(request.headers().toString());
+        request.response()
+                .setStatusCode(401)
+                .putHeader("WWW-Authenticate", "Proof 1-2")
+                .end()
+                .onFailure(Throwable::printStackTrace);
+    }
+
+    /** One that asks everybody for the token. */
+    private int node(Vertx vertx) throws Exception {
+        HttpVerticle node = new HttpVerticle(
+                new HttpSettings("0.0.0.0", 0, Secret.NONE),
+                TOKEN,
+                Duration.ofSeconds(10),
+                List.of(router -> router.get("/api/indexers").handler(request -> {
+                    shown.add(request.request().getHeader("Authorization"));
+                    request.json(new JsonObject().put("a", 1));
+                })));
+        vertx.deployVerticle(node).await(10, TimeUnit.SECONDS);
+        return node.port();
+    }
+
+    private static JsonObject ask(Vertx vertx, int port, Secret known) throws Exception {
+        return client(vertx, port, known).get("/api/indexers").await(20, TimeUnit.SECONDS);
+    }
+
+    private static NodeClient client(Vertx vertx, int port, Secret known) {
+        return new NodeClient(vertx, new NodeTarget(URI.create("http://127.0.0.1:" + port), known), "0a1b2c3d");
+    }
+}

@@ -1,0 +1,24 @@
+package io.github.indexercoordinator.cli.text;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.github.indexercoordinator.terminal.Terminal;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+
+/** Anybody may publish events, and a terminal shows them. */
+class EventFuzzTest {
+    @FuzzTest
+    void everyEventIsALine(byte[] message) {
+        JsonObject event;
+        try {
+            event = new JsonObject(new String(message, StandardCharsets.UTF_8));
+        } catch (DecodeException unreadable) {
+            return;
+        }
+        String line = Terminal.text(EventText.line(event));
+        if (line.indexOf('\u001b') >= 0) {
+            throw new AssertionError("it commands the terminal");
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.github.indexercoordinator.cli.trigger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.TriggerRequest;
+import io.github.indexercoordinator.history.History;
+import io.github.indexercoordinator.testing.VirtualFleet;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code trigger --wait} against real ledgers and no history, as with MySQL alone when another node runs the job. */
+final class TriggerWithoutEventsTest implements TriggerWait.Source {
+    private static final String ID = "t1";
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final String RETRIED = "indexers: { a: { retries: [30s] } }";
+
+    private final VirtualFleet fleet;
+
+    TriggerWithoutEventsTest(@TempDir Path folder) {
+        fleet = new VirtualFleet(folder);
+    }
+
+    @Override
+    public Future<TriggerState> state() {
+        return fleet.operations().status("a").map(status -> TriggerState.of(status, ID, DAY));
+    }
+
+    @Override
+    public Future<History.Page> history(TriggerState state) {
+        return Future.succeededFuture(
+                new History.Page(List.of(), Optional.empty(), Instant.EPOCH, Optional.empty(), Optional.empty()));
+    }
+
+    @Override
+    public Future<Optional<JsonObject>> askNode(String reason) {
+        Promise<JsonObject> decision = Promise.promise();
+        fleet.job("web1", "a").trigger(new Trigger("a", Optional.of(ID), "cli"), decision::complete);
+        return decision.future().map(Optional::of);
+    }
+
+    @Override
+    public Duration recovery() {
+        return Duration.ofSeconds(24);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,DONE", "1,RUN_FAILED"})
+    void outcomeIsReadAfterTheNextRunHasStarted(int exit, ExitCode expected) throws Exception {
+        fleet.start("indexers: { a: { whenBusy: queue } }", "web1");
+        Future<ExitCode> code = triggerAndWait();
+        fleet.advanceSeconds(1);
+        fleet.trigger("web1", "a", "t2");
+        fleet.exit(0, exit);
+        fleet.advanceSeconds(20);
+
+        assertThat(code.result()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"''", "php"})
+    void failedSlotIsNotHiddenByAnExecOrSocketLock(String program) throws Exception {
+        fleet.start("indexers: { a: {} }", "web1");
+        fleet.trigger("web1", "a", ID);
+        fleet.exit(0, 1);
+        fleet.advanceSeconds(1);
+        fleet.lockBriefly("a", program);
+
+        assertThat(triggerAndWait().result()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    @Test
+    void lateCallerFollowsARetryAcrossSeveralExecs() throws Exception {
+        fleet.start(RETRIED, "web1");
+        fleet.trigger("web1", "a", ID);
+        fleet.exit(0, 1);
+        fleet.advanceSeconds(1);
+        fleet.lockBriefly("a", "");
+        fleet.lockBriefly("a", "");
+        Future<ExitCode> code = triggerAndWait();
+        fleet.advanceSeconds(60);
+        assertThat(code.result()).isNull();
+        fleet.exit(1, 1);
+        fleet.advanceSeconds(2);
+
+        assertThat(code.result()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    @Test
+    void retryThatDiesWithTheLastNodeEndsTheWait() throws Exception {
+        fleet.start(RETRIED, "web1");
+        Future<ExitCode> code = triggerAndWait();
+        fleet.exit(0, 1);
+        fleet.advanceSeconds(120);
+        assertThat(code.result()).isNull();
+        fleet.kill("web1");
+        fleet.advanceSeconds(80);
+
+        assertThat(code.result()).isEqualTo(ExitCode.LOCK_LOST);
+    }
+
+    @Test
+    void retryOfALaterTriggerIsNotTheAwaitedOutcome() throws Exception {
+        fleet.start("indexers: { a: { onInterrupt: fail, retries: [30s] } }", "web1");
+        Future<ExitCode> code = triggerAndWait();
+        fleet.advanceSeconds(1);
+        fleet.job("web1", "a").interrupt();
+        fleet.exit(0, 143);
+        fleet.trigger("web1", "a", "t2");
+        fleet.exit(1, 1);
+        fleet.advanceSeconds(40);
+        fleet.exit(2, 0);
+        fleet.advanceSeconds(2);
+
+        assertThat(code.result()).isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    @Test
+    void queuedTriggerIsAwaitedOnlyWhileItIsStored() throws Exception {
+        String jobs = "maxRuns: 1\nindexers: { a: {}, b: {} }";
+        fleet.start(jobs, "web1");
+        fleet.trigger("web1", "b", "other");
+        Future<ExitCode> code = triggerAndWait();
+        fleet.advanceSeconds(600);
+        fleet.store().forget();
+        fleet.advanceSeconds(600);
+        assertThat(code.result()).as("the node has stored it again").isNull();
+        fleet.kill("web1");
+        fleet.store().forget();
+        fleet.start(jobs, "web1");
+        fleet.advanceSeconds(600);
+
+        assertThat(code.result()).isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    private Future<ExitCode> triggerAndWait() {
+        TriggerRequest request = new TriggerRequest(List.of("a"), ID, Optional.of(DAY));
+        TriggerWait wait = new TriggerWait("a", request, this, fleet.time(), fleet.time(), event -> {});
+        wait.askNode("no Redis");
+        return wait.verdict().map(Verdict::exitCode);
+    }
+}
