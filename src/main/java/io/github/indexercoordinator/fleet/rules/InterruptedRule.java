@@ -50,6 +50,7 @@ final class InterruptedRule extends JobRule {
                         job.name(),
                         job.name() + " was interrupted on " + run.node() + " and is not repeated (" + cause + ")",
                         "Check what run " + run.runId() + " completed. To run the job again: " + rerun)
-                .withSince(run.at());
+                .withSince(run.at())
+                .withRun(run.runId());
     }
 }

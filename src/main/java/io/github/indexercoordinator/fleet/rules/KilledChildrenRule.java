@@ -24,7 +24,8 @@ final class KilledChildrenRule extends JobRule {
                                     + TimeText.of(job.settings().policy().waitForChildren()) + ")",
                             "Check what run " + run.runId()
                                     + " completed. Raise waitForChildren, or make the command wait for its background work")
-                    .withSince(run.since());
+                    .withSince(run.since())
+                    .withRun(run.runId());
             if (!run.cleared()) {
                 findings.report(problem);
             }
