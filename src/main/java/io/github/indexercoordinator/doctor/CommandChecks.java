@@ -96,7 +96,9 @@ public record CommandChecks(String searchPath, String user) {
                     file + " of " + indexers + " has Windows (CRLF) line endings",
                     "convert it with dos2unix");
         }
-        Optional<String> owner = owner(file).filter(name -> ofTheShop(start) && !name.equals(user));
+        // Code that root owns is deployed read-only on purpose, and says nothing about the application's user.
+        Optional<String> owner =
+                owner(file).filter(name -> ofTheShop(start) && !name.equals(user) && !name.equals("root"));
         return owner.map(name -> Finding.warning(
                         "command",
                         file + " belongs to " + name + ", but the current user is " + user,
