@@ -327,7 +327,6 @@ paths:
     get:
       operationId: getRun
       summary: Read a run's events
-      security: [{ token: [] }]
       parameters:
         - name: runId
           in: path

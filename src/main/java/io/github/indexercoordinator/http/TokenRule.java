@@ -66,11 +66,16 @@ final class TokenRule implements HttpRoutes {
         }
         if (INTERVENING.contains(request.request().method())
                 || request.normalizedPath().startsWith(CancelRoutes.PATH)
-                || request.normalizedPath().startsWith(OUTPUTS)) {
+                || isOutput(request.normalizedPath())) {
             check(request);
         } else {
             request.next();
         }
+    }
+
+    /** A run's own path has only its events, which are treated like the history. Everything below it is output. */
+    private static boolean isOutput(String path) {
+        return path.startsWith(OUTPUTS) && path.indexOf('/', OUTPUTS.length()) >= 0;
     }
 
     private void check(RoutingContext request) {

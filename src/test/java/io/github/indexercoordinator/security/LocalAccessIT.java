@@ -58,6 +58,10 @@ final class LocalAccessIT {
                 .isEqualTo(401);
         assertThat(installation.http("DELETE", "/api/locks/feed", "").statusCode())
                 .isEqualTo(401);
+        assertThat(installation
+                        .http("GET", "/api/runs/0a1b2c3d/full-output?indexer=a", "")
+                        .statusCode())
+                .isEqualTo(401);
         assertThat(installation.http("GET", "/api/runs/0a1b2c3d/output", "").statusCode())
                 .isEqualTo(401);
         assertThat(installation.http("GET", "/api/indexers", "").body())
