@@ -12,7 +12,8 @@ namespace: ""
 # Maximum concurrent job runs on this node. Further runs go to other nodes or are queued. 0: no limit.
 maxRuns: 0
 
-# Fewer running nodes for 2 minutes are a critical problem, and a single dead node is none. 0: report each dead node.
+# Report a critical problem if fewer nodes have been running for 2 minutes. Dead nodes are then not reported one by one.
+# 0: report each dead node instead.
 minNodes: 0
 
 # Files with more jobs, relative to this file, such as ["jobs.d/*.yaml"]. Each has "indexers", and may have "defaults".
@@ -81,7 +82,7 @@ redis:
 #  # true: a run needs a lease in MySQL, even if Redis is up.
 #  required: false
 
-# heartbeat + killGrace + the longer commandTimeout must be less than ttl.
+# The sum of heartbeat, killGrace and the longest commandTimeout of the stores must be less than ttl.
 lock:
   # A lock's key is namespace + keyPrefix + job. Scripts that set the same key share the lock.
   keyPrefix: "indexer_lock:"
@@ -113,11 +114,11 @@ history:
   maxLength: 50000
   keep: 7d
 
-# The runs of this node and their output, kept in its state directory.
+# The runs of this node and their output, kept in its state directory. Changes need a restart. See docs/output.md.
 output:
   # Runs are deleted at this age. Each job's newest run and newest failure are kept longer.
   keep: 14d
-  # Of a run that prints more, the start and the end are kept.
+  # The limit for one run. If a run prints more, the start and the end of its output are kept.
   maxRunSize: 20MB
   # The limit for all runs together. 0: store nothing on disk.
   maxSize: 1GB
@@ -194,7 +195,7 @@ defaults:
   timeout: 12h
   # Report a run as hung after this time. auto: twice the longest recent success, at least 15m. 0s: never.
   hungAfter: auto
-  # Exit codes that count as success.
+  # Exit codes that count as success. The list replaces the default, so include 0.
   successCodes: [0]
   waitForChildren: 5s
   # skip or queue
