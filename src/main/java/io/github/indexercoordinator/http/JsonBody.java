@@ -14,7 +14,7 @@ final class JsonBody {
     /** Makes a value of the body. An empty body is an empty object. */
     @FunctionalInterface
     interface Reader<T> {
-        /** @throws UnfitException if {@code for} is not a duration */
+        /** Throws {@link UnfitException} if {@code for} is not a duration. */
         T read(JsonObject body) throws UnfitException;
     }
 

@@ -15,7 +15,11 @@ public final class MomentText {
 
     private MomentText() {}
 
-    /** @param events the oldest first */
+    /**
+     * The lines that describe the events around a moment.
+     *
+     * @param events the oldest first
+     */
     public static List<String> lines(Instant moment, List<JsonObject> events) {
         if (events.isEmpty()) {
             return List.of("No events in the " + AROUND.toMinutes() + " min before and after " + moment
