@@ -26,7 +26,8 @@ final class FailureSearch {
     /** The ends of successful runs whose start is still to come, by run id. */
     private final Map<String, LiveEvent> successes = new HashMap<>();
 
-    private boolean complete = true;
+    /** The latest time since which one of the pages is complete; empty if one of them has no such time. */
+    private Optional<Instant> completeSince = Optional.of(Instant.MIN);
 
     FailureSearch(History history, History.Query query) {
         this.history = history;
@@ -41,11 +42,11 @@ final class FailureSearch {
     private Future<History.Page> read(History.Query part, int pagesLeft) {
         return history.read(part).compose(page -> {
             page.events().forEach(this::take);
-            complete &= page.complete();
+            completeSince = completeSince.flatMap(
+                    earlier -> page.completeSince().map(start -> start.isAfter(earlier) ? start : earlier));
             if (page.next().isPresent() && pagesLeft > 1 && kept.size() < query.limit()) {
                 return read(query.olderThan(page.next().get()), pagesLeft - 1);
             }
-            Optional<Instant> completeSince = page.completeSince().filter(start -> complete || !page.complete());
             return Future.succeededFuture(
                     new History.Page(kept, page.next(), query.since(), completeSince, page.outage()));
         });

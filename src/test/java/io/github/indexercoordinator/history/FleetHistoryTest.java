@@ -104,4 +104,18 @@ final class FleetHistoryTest {
         assertThat(records.runs()).extracting(RunHistory.RecordedRun::id).containsExactly(OLD.id());
         assertThat(records.page().next()).isEmpty();
     }
+
+    @Test
+    void aFailureSearchIsOnlyAsCompleteAsItsLeastCompletePage() {
+        SampleRun[] runs = IntStream.rangeClosed(1, 120)
+                .mapToObj(number -> SampleRun.succeeded("price", number, START.plusSeconds(2L * number)))
+                .toArray(SampleRun[]::new);
+        FleetHistory.Local local = new FleetHistory.Local(Optional.of("web1"), DOWN, "", Optional.of(with(0, runs)));
+        FleetHistory emptiedRedis = new FleetHistory(List.of(with(0)), Optional.empty(), LedgerHistory.NONE, local);
+
+        RunRecords records = answer(emptiedRedis.failures(ALL));
+
+        assertThat(records.page().completeSince())
+                .contains(runs[runs.length - 1].released().at().plusMillis(1));
+    }
 }
