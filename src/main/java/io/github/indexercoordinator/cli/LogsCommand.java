@@ -6,6 +6,7 @@ import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.text.EventText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.history.FleetHistory;
@@ -78,6 +79,9 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         if (full && follow) {
             throw misused("--full and --follow cannot be combined; use --full after the run has ended");
         }
+        if (run != null && run.isBlank()) {
+            throw misused("--run needs a run's id; the runs command lists them");
+        }
         Configuration configuration = root.configuration();
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
@@ -108,6 +112,9 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 return await(vertx, history);
             }
             if (found.isPresent()) {
+                if (id == null && !follow) {
+                    noteNewerExec(records);
+                }
                 return showRun(vertx, history, found.get(), records.state(found.get()));
             }
             // The output may outlast the run's events.
@@ -129,6 +136,16 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         return records.runs().stream()
                 .filter(each -> each.kind() == RunKind.JOB)
                 .findFirst();
+    }
+
+    /** An exec of one job is that job's result, so an older run's output must not be mistaken for it. */
+    private void noteNewerExec(RunRecords records) {
+        records.runs().stream()
+                .filter(each -> each.kind().countsAsResult())
+                .findFirst()
+                .filter(newest -> newest.kind() != RunKind.JOB)
+                .ifPresent(exec -> note("The newest run, " + PrintableText.excerpt(exec.id())
+                        + ", is an exec, whose output is not captured. Showing an earlier run."));
     }
 
     private static boolean active(State state) {

@@ -119,6 +119,31 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
+    void logsOfAnOlderRunNamesTheExecThatFollowedIt() throws Exception {
+        output("aaaa", "the first\n");
+        run("aaaa", Instant.now().minusSeconds(60), "failed", "");
+        assertThat(site.type("logs price").err()).doesNotContain("exec");
+        append(
+                "indexer:history",
+                event("lock-won", Instant.now()).put("runId", "bbbb").put("source", "exec"));
+
+        Spoken logs = site.type("logs price");
+
+        assertThat(logs.exitCode()).isZero();
+        assertThat(logs.out()).isEqualTo("the first\n");
+        assertThat(logs.err()).contains("bbbb", "exec", "not captured");
+        assertThat(site.type("logs price --run aaaa").err()).doesNotContain("exec");
+    }
+
+    @Test
+    void anEmptyRunIdIsAUsageError() throws Exception {
+        Spoken logs = site.type("logs price --full --run=");
+
+        assertThat(logs.exitCode()).isEqualTo(ExitCode.USAGE.value());
+        assertThat(logs.err()).contains("--run needs a run's id");
+    }
+
+    @Test
     void anEmptyOrStoppedFirstRedlockServerHidesNoRun() throws Exception {
         run("aaaa", Instant.now().minusSeconds(60), "succeeded", "");
         try (RedisProcess first = new RedisProcess().start();
