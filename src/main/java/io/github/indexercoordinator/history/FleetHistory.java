@@ -47,6 +47,9 @@ public final class FleetHistory implements History {
     private final LedgerHistory ledgers;
     private final Local local;
 
+    /** The id of the run that a command reads from the disk, because the run's node did not respond. */
+    private volatile String readFromDisk = "";
+
     /**
      * The sources that do not need Redis.
      *
@@ -307,11 +310,23 @@ public final class FleetHistory implements History {
     /** Without the full output, returns the best tail as a partial chunk. Fails only with {@link MissingOutput}. */
     @Override
     public Future<OutputChunk> chunk(RunReference run, long offset) {
-        return fromItsNode(run, source -> source.chunk(run, offset))
+        if (offset > 0 && local.disk().isPresent() && run.id().equals(readFromDisk)) {
+            // Asking the node again would cost a timeout for every chunk.
+            return local.disk().get().chunk(run, offset);
+        }
+        return fromItsNode(run, source -> chunkFrom(source, run, offset))
                 .recover(missing -> offset > 0 || run.kind() != RunKind.JOB
                         ? Future.failedFuture(missing)
                         : tailInstead(run, String.valueOf(missing.getMessage()))
                                 .recover(noTail -> Future.failedFuture(missing)));
+    }
+
+    private Future<OutputChunk> chunkFrom(History source, RunReference run, long offset) {
+        return source.chunk(run, offset).andThen(chunk -> {
+            if (chunk.succeeded() && local.self().isEmpty() && local.disk().equals(Optional.of(source))) {
+                readFromDisk = run.id();
+            }
+        });
     }
 
     private Future<OutputChunk> tailInstead(RunReference run, String reason) {

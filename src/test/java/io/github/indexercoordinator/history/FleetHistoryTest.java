@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -117,5 +118,39 @@ final class FleetHistoryTest {
 
         assertThat(records.page().completeSince())
                 .contains(runs[runs.length - 1].released().at().plusMillis(1));
+    }
+
+    @Test
+    void aCommandWaitsOnlyOnceForItsStoppedNode() {
+        List<Long> relayed = new ArrayList<>();
+        History relay = chunks(offset -> {
+            relayed.add(offset);
+            return Future.failedFuture(new MissingOutput(MissingOutput.Kind.UNREACHABLE, "web1 did not respond"));
+        });
+        History disk = chunks(offset ->
+                Future.succeededFuture(OutputChunk.of("web1", offset + "\n", Optional.of(offset + 1), List.of())));
+        FleetHistory.Local command = new FleetHistory.Local(Optional.empty(), DOWN, "", Optional.of(disk));
+        FleetHistory history = new FleetHistory(List.of(with(0)), Optional.of(relay), LedgerHistory.NONE, command);
+        RunReference run = RunReference.of("price", OLD.id()).on("web1");
+
+        for (long offset = 0; offset < 3; offset++) {
+            assertThat(answer(history.chunk(run, offset)).text()).isEqualTo(offset + "\n");
+        }
+
+        assertThat(relayed).containsExactly(0L);
+    }
+
+    private static History chunks(LongFunction<Future<OutputChunk>> byOffset) {
+        return new History() {
+            @Override
+            public Future<Page> read(Query query) {
+                return DOWN.read(query);
+            }
+
+            @Override
+            public Future<OutputChunk> chunk(RunReference run, long offset) {
+                return byOffset.apply(offset);
+            }
+        };
     }
 }
