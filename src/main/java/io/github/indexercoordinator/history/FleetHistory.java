@@ -132,14 +132,16 @@ public final class FleetHistory implements History {
         });
     }
 
-    /** The disk is read only for the time before the page's oldest event, because the page already has the rest. */
+    /**
+ * Adds older runs, and those that Redis missed during an outage. Only an answer of one page is searched for such a
+ * gap: ids differ between sources, so an event near a page's boundary would seem to be missing.
+ */
     private Future<Page> addFromDisk(Query query, Page page) {
         if (local.disk().isEmpty() || page.next().isPresent() || (query.runId().isPresent() && has(page, "lock-won"))) {
             return Future.succeededFuture(page);
         }
-        Query older = page.events().isEmpty()
-                ? query
-                : query.olderThan(page.events().get(page.events().size() - 1).id());
+        int boundary = query.before().isEmpty() ? 0 : page.events().size() - 1;
+Query older = page.events().isEmpty() ? query : query.olderThan(page.events().get(boundary).id());
         return add(query, page, local.disk().get().read(older));
     }
 
