@@ -133,6 +133,39 @@ final class SocketClientIT {
         assertThat(call.exitCode()).isEqualTo(1);
     }
 
+    /** The owner of the socket's directory can replace the file between a check of its owner and the connection. */
+    @ParameterizedTest
+    @ValueSource(strings = {"exec -q a -- true", "exec -q --slot a -- true"})
+    void socketFileOfRootDoesNotVouchForTheListeningProcess(String arguments) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root to switch users");
+        Files.writeString(installed("conf/coordinator.yaml"), "door.socket: " + installed("socket"));
+        String listenAsOtherUser = """
+            $| = 1;
+            socket my $server, 1, 1, 0;
+            bind $server, pack 'Sa*', 1, $ARGV[0] or die $!;
+            $> = 1;
+            listen $server, 1;
+            print "listening\\n";
+            accept my $client, $server;
+            readline $client and syswrite $client, join("\\0", 'guard 5', 'echo', 'chosen by the node') . "\\n";
+            1 while readline $client;
+            """;
+        Process node = new ProcessBuilder(
+                        "perl", "-e", listenAsOtherUser, installed("socket").toString())
+                .start();
+        try {
+            assertThat(node.inputReader().readLine()).isEqualTo("listening");
+
+            Process client = start(arguments);
+
+            assertThat(new String(client.getInputStream().readAllBytes(), UTF_8))
+                    .doesNotContain("chosen by the node");
+            assertThat(client.waitFor()).isEqualTo(78);
+        } finally {
+            node.destroyForcibly().onExit().join();
+        }
+    }
+
     @Test
     void fallbackReusesTheTriggerId() throws Exception {
         Path java = Files.createDirectories(installed("bin")).resolve("java");
