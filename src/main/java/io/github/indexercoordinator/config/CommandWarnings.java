@@ -15,10 +15,11 @@ final class CommandWarnings {
             Pattern.compile("queue:(consumers:start|work|listen)|messenger:consume|rabbitmq:consumer|horizon");
     private static final Pattern ENDS_BY_ITSELF = Pattern.compile("--(once|stop-when-empty|max-time|time-limit)(=.*)?");
 
+    private static final Pattern QUIET = Pattern.compile("-[a-zA-Z]*q[a-zA-Z]*|--quiet|--silent");
     private static final Pattern OPERATOR = Pattern.compile("&&?|\\|\\|?|<|[0-9&]?>>?(&[0-9]|\\s*[\\w./-]+)?");
     private static final Pattern LINE_AS_PROGRAM = Pattern.compile("(?s)cd|source|export|\\w+=.*|.*\\s[-&|;<>].*");
-    private static final Pattern EXPANSION =
-            Pattern.compile("(?s)([\\w-]+=)?(~/.*|[\\w./-]*(\\$\\{?[A-Z_]{2,}|\\$\\(|`).*)|~|[\\w./][\\w./-]*;");
+    private static final Pattern EXPANSION = Pattern.compile(
+            "(?s)([\\w-]+=|[0-9]?>>?)?(~/.*|[\\w./-]*(\\$\\{?[A-Z_]{2,}|\\$\\(|`).*)|~|[\\w./][\\w./-]*;");
     private static final Pattern GLOB = Pattern.compile("(?!-)(?=.*[/.])[\\w./-]*\\*[\\w./*-]*");
     /** Options whose value the program itself interprets, as code or as a pattern. */
     private static final Pattern INTERPRETS_VALUE = Pattern.compile(
@@ -39,9 +40,7 @@ final class CommandWarnings {
             warnings.add("flock excludes only processes on one server, and the job can run on any; remove it, and give"
                     + " jobs that shared a lock file the same group" + GUIDE);
         }
-        if (steps.size() > 1
-                && program(steps.get(steps.size() - 1).get(0)).matches("[ef]?grep")
-                && !successCodes.contains(1)) {
+        if (steps.size() > 1 && isGrepFilter(steps.get(steps.size() - 1)) && !successCodes.contains(1)) {
             warnings.add("the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
                     + " prints something succeeds; remove grep, or set successCodes: [0, 1]" + GUIDE);
         }
@@ -69,6 +68,15 @@ final class CommandWarnings {
                 .filter(name -> !name.equals("horizon") || words.stream().anyMatch(word -> word.endsWith("artisan")))
                 .map(name -> name + " is a queue consumer that keeps running: as a job, it blocks exec --all and is"
                         + " killed at its timeout; run it as a systemd service" + GUIDE);
+    }
+
+    /** A quiet grep is no filter: it is there to decide the exit code. */
+    private static boolean isGrepFilter(List<String> words) {
+        return words.stream()
+                        .dropWhile(word -> word.matches("(?s)\\w+=.*"))
+                        .limit(1)
+                        .anyMatch(word -> program(word).matches("[ef]?grep"))
+                && first(words, QUIET).isEmpty();
     }
 
     private static boolean usesFlock(List<String> words) {

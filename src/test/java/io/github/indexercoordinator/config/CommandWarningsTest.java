@@ -28,6 +28,8 @@ final class CommandWarningsTest {
         [bin/console, "messenger:consume", async]                            => systemd service
         [sh, -c, 'job 2>&1 | grep -v "a | b" >> var/log']                    => successCodes: [0, 1]
         [bash, -o, pipefail, -c, 'job|/bin/egrep x;']                        => successCodes: [0, 1]
+        [sh, -c, 'job | LC_ALL=C grep -v noise']                             => successCodes: [0, 1]
+        [job, ">>/var/log/$USER.log"]                                        => is passed as
         [/usr/bin/flock, -n, /tmp/a.lock, job]                               => the same group
         [flock, /tmp/a.lock, sh, -c, job]                                    => the same group
         [sh, -c, 'nice flock -n /tmp/a.lock job']                            => the same group
@@ -63,6 +65,8 @@ final class CommandWarningsTest {
                 "[sh, -c, 'echo \"a | grep b; flock c\"']",
                 "[sh, -c, 'cd /srv; job $(list | grep x) ~/a $HOME *.log']",
                 "[grep, -q, ok, state]",
+                "[sh, -c, 'curl -s localhost/health | grep -Fq ok']",
+                "[sh, -c, 'cd /srv && grep --quiet ok state']",
                 "[find, /tmp, -name, '*.tmp', -exec, rm, '{}', ';']",
                 "[rsync, -a, --exclude, '*.log', '--exclude=*.tmp', a/, 'host:b/*']",
                 "[php, -r, '$_SERVER[1] = 2;']",
