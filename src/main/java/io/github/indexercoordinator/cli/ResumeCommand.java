@@ -1,8 +1,11 @@
 package io.github.indexercoordinator.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.fleet.RunAdvice;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Changed;
@@ -41,7 +44,8 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Configuration configuration = root.configuration();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
-        PauseCommand.change(this, configuration, names, this::resume).forEach(change -> say(describe(change)));
+        PauseCommand.change(this, configuration, names, this::resume)
+                .forEach(change -> say(describe(change, configuration)));
         return ExitCode.DONE.value();
     }
 
@@ -49,7 +53,7 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
         return reason == null ? locks.resume(job) : locks.resume(job, reason);
     }
 
-    private static String describe(Changed change) {
+    private static String describe(Changed change, Configuration configuration) {
         String job = change.status().name();
         if (change.after().pausedFor().isPresent()) {
             return job + ": stays paused by " + change.ledger().pause().by() + " for a different reason";
@@ -58,8 +62,9 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
         return job
                 + (change.status().pausedFor().isPresent() ? ": resumed" : ": was not paused")
                 + DroppedTrigger.outstanding(change.ledger())
-                        .map(at -> "; it missed a trigger at " + TimeText.clock(at, now)
-                                + ". To run it now: indexer-coordinator trigger " + job)
+                        .map(at -> "; it missed a trigger at " + TimeText.clock(at, now) + ". To run it now: "
+                                + RunAdvice.of(
+                                        requireNonNull(configuration.indexers().get(job))))
                         .orElse("");
     }
 }

@@ -107,10 +107,12 @@ final class ExecSlotIT {
     }
 
     private void dropsSlotsDuringAPause(SlotSite site) throws Exception {
-        assertThat(Exit.of(site.command("pause paused")).code()).isZero();
+        assertThat(Exit.of(site.command("pause placeholder")).code()).isZero();
 
-        assertThat(Exit.of(site.exec("web2", "-q --slot paused", "echo ran"))).isEqualTo(Exit.SILENT);
-        assertThat(Exit.of(site.command("status")).out()).contains("paused missed a run while it was paused");
+        assertThat(Exit.of(site.exec("web2", "-q --slot placeholder", "echo ran")))
+                .isEqualTo(Exit.SILENT);
+        assertThat(Exit.of(site.command("status")).out()).contains("placeholder missed a run while it was paused");
+        assertThat(Exit.of(site.command("resume placeholder")).out()).contains("To run it now: run its crontab line");
     }
 
     private void oneStartCoversTheCallsBehindADeployment(SlotSite site) throws Exception {

@@ -31,6 +31,7 @@ final class SlotSite implements AutoCloseable {
               sibling: { group: g }
               paused: {}
               late: {}
+              placeholder: { command: ["false"] }
             """;
 
     final List<String> pings = new CopyOnWriteArrayList<>();

@@ -203,6 +203,24 @@ final class ExecSlotTest {
     }
 
     @Test
+    void remediesDoNotTriggerACommandThatOnlyFails() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { command: ['false'], expectEvery: 10m } }");
+        shop.pause("a", Duration.ofHours(1));
+        assertThat(verdict(shop, shop.slotCall())).isEqualTo(Kind.PAUSED);
+        shop.resume("a");
+        fleet.advanceSeconds(30);
+        assertThat(shop.remedies()).containsExactly("run its crontab line");
+
+        fleet.advanceSeconds(1800);
+        assertThat(shop.problems()).contains("overdue a");
+        assertThat(shop.remedies()).allMatch(remedy -> remedy.endsWith("run its crontab line"));
+
+        shop.pause("a", Duration.ofHours(1));
+        fleet.advanceSeconds(30);
+        assertThat(shop.remedies()).isNotEmpty().allMatch(remedy -> remedy.endsWith("run its crontab line"));
+    }
+
+    @Test
     void countsForTheJobsExpectationAndItsHungLimit() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { expectEvery: 1m, hungAfter: 2m } }");
         for (int minute = 0; minute < 5; minute++) {

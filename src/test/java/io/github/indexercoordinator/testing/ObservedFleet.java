@@ -94,6 +94,10 @@ public final class ObservedFleet {
         return report().problems().stream().map(Problem::summary).toList();
     }
 
+    public List<String> remedies() {
+        return report().problems().stream().map(Problem::remedy).toList();
+    }
+
     /** What the target has received, as {@code opened KIND SUBJECT} or {@code RESOLUTION KIND SUBJECT}. */
     public List<String> messages() {
         return List.copyOf(messages);

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.fleet.rules;
 
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.RunAdvice;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
@@ -63,12 +64,12 @@ public final class MissedRunRule extends JobRule {
 
     private Problem droppedByPause(JobStatus job, Instant at, Instant fleetTime) {
         Instant notifyAt = Suspensions.pausesIn(job.lock().ledger()).deadline(at, NOTIFIED_AFTER_PAUSE);
-        String trigger = "indexer-coordinator trigger " + job.name();
+        String advice = RunAdvice.of(job.settings());
         return Problem.warning(
                         kind(),
                         job.name(),
                         job.name() + " missed a run while it was paused, and has not run since",
-                        job.lock().pausedFor().isEmpty() ? trigger : "After the pause: " + trigger)
+                        job.lock().pausedFor().isEmpty() ? advice : "After the pause: " + advice)
                 .withSince(at)
                 .withQuiet(fleetTime.isBefore(notifyAt));
     }
@@ -90,9 +91,7 @@ public final class MissedRunRule extends JobRule {
                         kind(),
                         job.name(),
                         job.name() + " missed a run while the lock stores were down, and has not run since",
-                        canStart
-                                ? "indexer-coordinator trigger " + job.name()
-                                : "Run it again when it is no longer paused or locked")
+                        canStart ? RunAdvice.of(job.settings()) : "Run it again when it is no longer paused or locked")
                 .withSince(missed)
                 .withQuiet(true));
     }

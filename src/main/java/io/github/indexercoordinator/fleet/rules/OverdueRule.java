@@ -3,6 +3,7 @@ package io.github.indexercoordinator.fleet.rules;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.fleet.RunAdvice;
 import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.snapshot.Blockers;
@@ -60,8 +61,7 @@ final class OverdueRule extends JobRule {
 
     private static String remedy(JobStatus job, boolean blocked) {
         if (job.lock().pausedFor().isPresent()) {
-            return "It is also paused. To run it: indexer-coordinator resume %1$s && indexer-coordinator trigger %1$s"
-                    .formatted(job.name());
+            return "It is also paused. To run it: " + RunAdvice.withResume(job.settings());
         }
         if (blocked && job.lock().ledger().owed()) {
             return "It starts when that has finished. If such waits are normal, raise its expectEvery";
@@ -69,7 +69,7 @@ final class OverdueRule extends JobRule {
         String check = job.settings().schedule().isPresent()
                 ? "Check that a node was running at that time"
                 : "Check the crontab line or program that triggers it";
-        return check + ". To run it now: indexer-coordinator trigger " + job.name();
+        return check + ". To run it now: " + RunAdvice.of(job.settings());
     }
 
     /** Whether this rule reports the job. */
