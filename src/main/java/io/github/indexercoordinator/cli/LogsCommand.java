@@ -239,7 +239,9 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                         .filter(status -> status.ledger().fence() == 0)
                         .isPresent();
         note("No run of " + job + " found" + (neverRan ? "." : " in the available history.")
-                + (records.runs().isEmpty() ? " A run that the stores have lost is still listed on the server that ran it." : " The output of exec and of socket locks is not captured."));
+                + (records.runs().isEmpty()
+                        ? " A run that the stores have lost is still listed on the server that ran it."
+                        : " The output of exec and of socket locks is not captured."));
         return Future.succeededFuture(neverRan && !full ? ExitCode.DONE : ExitCode.UNAVAILABLE);
     }
 

@@ -133,15 +133,17 @@ public final class FleetHistory implements History {
     }
 
     /**
- * Adds older runs, and those that Redis missed during an outage. Only an answer of one page is searched for such a
- * gap: ids differ between sources, so an event near a page's boundary would seem to be missing.
- */
+     * Adds older runs, and those that Redis missed during an outage. Only an answer of one page is searched for such a
+     * gap: ids differ between sources, so an event near a page's boundary would seem to be missing.
+     */
     private Future<Page> addFromDisk(Query query, Page page) {
         if (local.disk().isEmpty() || page.next().isPresent() || (query.runId().isPresent() && has(page, "lock-won"))) {
             return Future.succeededFuture(page);
         }
         int boundary = query.before().isEmpty() ? 0 : page.events().size() - 1;
-Query older = page.events().isEmpty() ? query : query.olderThan(page.events().get(boundary).id());
+        Query older = page.events().isEmpty()
+                ? query
+                : query.olderThan(page.events().get(boundary).id());
         return add(query, page, local.disk().get().read(older));
     }
 

@@ -36,8 +36,12 @@ final class CommandChecksTest {
     }
 
     @Test
-    void aProgramOfAnotherOwnerIsAWarning() throws Exception {
+    void aProgramOfAnotherOwnerIsAWarningUnlessThatIsRoot() throws Exception {
         program("rwxr-xr-x");
+        if (ME.equals("root")) {
+            assertEquals(Grade.OK, look("somebody-else", "bin/magento").grade());
+            Files.setAttribute(root.resolve("bin/magento"), "unix:uid", 65534);
+        }
         assertEquals(Grade.WARNING, look("somebody-else", "bin/magento").grade());
     }
 

@@ -87,18 +87,21 @@ final class FleetHistoryTest {
     }
 
     @Test
-void theDiskFillsAGapInRedis() {
- SampleRun duringOutage = SampleRun.failed("price", 3, START.plusSeconds(30));
- FleetHistory.Local local = new FleetHistory.Local(Optional.of("web1"), DOWN, "", Optional.of(with(0, OLD, duringOutage, NEW)));
- FleetHistory history = new FleetHistory(List.of(with(3, OLD, NEW)), Optional.empty(), LedgerHistory.NONE, local);
+    void theDiskFillsAGapInRedis() {
+        SampleRun duringOutage = SampleRun.failed("price", 3, START.plusSeconds(30));
+        FleetHistory.Local local =
+                new FleetHistory.Local(Optional.of("web1"), DOWN, "", Optional.of(with(0, OLD, duringOutage, NEW)));
+        FleetHistory history =
+                new FleetHistory(List.of(with(3, OLD, NEW)), Optional.empty(), LedgerHistory.NONE, local);
 
- History.Page page = answer(history.read(ALL));
+        History.Page page = answer(history.read(ALL));
 
- assertThat(page.events()).hasSize(6);
- assertThat(page.completeSince()).contains(duringOutage.released().at().plusMillis(1));
-}
+        assertThat(page.events()).hasSize(6);
+        assertThat(page.completeSince()).contains(duringOutage.released().at().plusMillis(1));
+    }
 
-@Test void withoutAnySourceTheErrorNamesBothCauses() {
+    @Test
+    void withoutAnySourceTheErrorNamesBothCauses() {
         assertThatThrownBy(() -> answer(redlock(DOWN).read(ALL)))
                 .isInstanceOf(HistoryUnavailable.class)
                 .hasMessage("Redis is unavailable: connection refused; no node was contacted");
