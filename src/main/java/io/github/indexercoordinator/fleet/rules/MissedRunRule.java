@@ -82,7 +82,10 @@ public final class MissedRunRule extends JobRule {
                     node.report().map(own -> own.missed().get(job.name())).orElse(Instant.EPOCH);
             missed = reported.isAfter(missed) ? reported : missed;
         }
-        if (!isOutstanding(job, missed, fleet.at()) || !fleet.canLock() || OverdueRule.applies(job, fleet)) {
+        if (!isOutstanding(job, missed, fleet.at())
+                || job.lock().currentRun().isPresent()
+                || !fleet.canLock()
+                || OverdueRule.applies(job, fleet)) {
             return;
         }
         boolean canStart =
@@ -104,11 +107,13 @@ public final class MissedRunRule extends JobRule {
                 .toList();
     }
 
-    /** Whether no run has made up for the trigger. A run that was in progress on another node does. */
+    /**
+     * Whether no recorded start or end has made up for the trigger. A run that was in progress during the outage does
+     * so only with its end, because the store may still show a run that had ended before.
+     */
     public static boolean isOutstanding(JobStatus job, Instant missed, Instant now) {
         return missed.plus(SHOWN_FOR).isAfter(now)
                 && missed.toEpochMilli()
-                        > Math.max(job.runs().startedAt(), job.runs().endedAt())
-                && job.lock().currentRun().isEmpty();
+                        > Math.max(job.runs().startedAt(), job.runs().endedAt());
     }
 }
