@@ -45,6 +45,14 @@ final class PauseCheck {
                 && facts.lossOf(order.at()).isPresent();
     }
 
+    /** Whether the store has lost the job's newest resume, and with it the pause that had stopped the overdue clock. */
+    boolean wasResumeLost(String job) {
+        Order order = newest.get(job);
+        return order != null
+                && order.until() == order.at()
+                && facts.lossOf(order.at()).isPresent();
+    }
+
     void started(String job, Host node) {
         Order order = newest.get(job);
         if (order != null && world.now() > order.at() + IN_FLIGHT && world.now() < order.until() - IN_FLIGHT) {

@@ -195,7 +195,11 @@ final class ProblemCheck {
                         && !work.isRunning()
                         && work.outcome != Work.Outcome.SUCCEEDED
                         && isOpen(work));
-            case "overdue" -> pauses.isPaused(subject) || pauses.wasPauseLost(subject) || ranInTime(subject);
+            case "overdue" ->
+                pauses.isPaused(subject)
+                        || pauses.wasPauseLost(subject)
+                        || pauses.wasResumeLost(subject)
+                        || ranInTime(subject);
             default -> false;
         };
     }
