@@ -37,7 +37,12 @@ class GuardLossIT {
         GuardedShell shell = new GuardedShell().sh("echo up; " + script).awaitLine("up");
         Signal.send("KILL", HostProcesses.guardOf(shell.runId));
         assertEquals(137, shell.exitCode());
-        assertEquals(List.of(), HostProcesses.withArgument("602.5"));
+        assertEquals(List.of(), shell.alive());
+        // Without its environment, that process can be found only by its argument. The other cases run at the same
+        // time.
+        if (script.contains("602.5")) {
+            assertEquals(List.of(), HostProcesses.withArgument("602.5"));
+        }
     }
 
     @Test
