@@ -28,11 +28,15 @@ final class DocumentedCommandsIT {
     private static final Pattern DECORATION =
             Pattern.compile("^ *(?:\\$ |(?:[*/0-9]+ +){5})?(?:sudo -u www-data )?| +# .*");
 
+    /** A program that exec starts by its absolute path, for which the test cannot put a stand-in on the PATH. */
+    private static final Pattern INSTALLED_PROGRAM = Pattern.compile(" -- /\\S+");
+
     private static final String SETTINGS = """
             redis: { uris: ["%s"] }
             defaults: { command: ["true"], directory: /tmp }
             notify: { targets: [{ command: [cat] }] }
-            indexers: { feed: {}, product_feed: {}, catalog_product_price: { group: catalog }, index_cron: {} }
+            indexers: { feed: {}, product_feed: {}, catalog_product_price: { group: catalog }, index_cron: {},
+                feed_de: {}, backup: {}, low_stock: {}, sales_report: {}, thumbnails: {} }
             """;
 
     @Test
@@ -61,6 +65,7 @@ final class DocumentedCommandsIT {
                 .map(line -> DECORATION.matcher(line).replaceAll(""))
                 .filter(COMMAND.asMatchPredicate())
                 .filter(EXCLUDED.asPredicate().negate())
+                .map(line -> INSTALLED_PROGRAM.matcher(line).replaceFirst(" -- true"))
                 .toList();
     }
 
