@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.event.redis.EventNames;
 import io.github.indexercoordinator.history.FleetHistory;
 import io.github.indexercoordinator.history.OutputPart;
@@ -25,6 +26,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -159,6 +162,11 @@ public final class Servers {
                         .map(Optional::of)
                         .otherwise(Optional.empty()))
                 .orElseGet(() -> Future.succeededFuture(Optional.empty()));
+    }
+
+    /** Analyzes which of these jobs have waited for each other. Empty without Redis. */
+    public Optional<ContentionReading> contention(Collection<String> indexers) {
+        return history().map(fleet -> new ContentionReading(indexers, fleet, InstantSource.system()));
     }
 
     /** Counts the pending changes of Magento's views. Empty without Magento's database. */
