@@ -92,13 +92,19 @@ purge_package() {
 # Both jobs append their server's name to /shared/JOB. "long" then runs until /shared/finish exists.
 configure() {
   each_server install_package
+  # Its flock detects overlapping runs. In the job's command, it would cause a configuration warning.
+  tee "$WORK"/web{1,2}/usr/local/bin/long-job >/dev/null <<'SH'
+#!/bin/sh
+exec flock -n running sh -c 'hostname >>long; until [ -e finish ]; do sleep 0.2; done'
+SH
+  chmod 755 "$WORK"/web{1,2}/usr/local/bin/long-job
   tee "$WORK"/web{1,2}"$CONFIGURATION" >/dev/null <<YAML
 redis: { uris: ["redis://redis.example.com:6379/5"] }
 door: { socket: /run/indexer-coordinator/door }
 defaults: { directory: /shared }
 indexers:
   quick: { command: [sh, -c, 'hostname >>quick'] }
-  long: { command: [flock, -n, running, sh, -c, 'hostname >>long; until [ -e finish ]; do sleep 0.2; done'] }
+  long: { command: [/usr/local/bin/long-job] }
 $(printf '%s\n' "$@")
 YAML
 }
