@@ -397,7 +397,7 @@ final class DashboardIT {
             assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);
             node.request("stock", "t-2");
             page.awaitText("[data-indexer=stock] .cell-state", "a run is queued");
-            assertThat(page.value(isHidden("[aria-label='Cancel stock']"))).isEqualTo(false);
+            page.await("!" + isHidden("[aria-label='Cancel stock']"));
             deployment.type("\n");
             assertThat(deployment.exitCode()).isEqualTo(3);
         }
