@@ -32,6 +32,9 @@ final class GuardedRun implements GuardedProcess {
     /** The same for a stop in the midst of the lease, where there is no hurry: many guards may be searching at once. */
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
 
+    /** Limits the wait for output that keeps arriving after the command's processes have exited. */
+    private static final int MAX_OUTPUT_WAITS = 30;
+
     private static final Logger log = LoggerFactory.getLogger(GuardedRun.class);
 
     private final GuardedCommand command;
@@ -42,6 +45,7 @@ final class GuardedRun implements GuardedProcess {
     private final ControlLines control;
     private final CompletableFuture<String> firstWord = new CompletableFuture<>();
     private final CompletableFuture<Void> outputRead = new CompletableFuture<>();
+    private final AtomicBoolean lineDelivered = new AtomicBoolean();
     /** Set by the first to know how it ends. */
     private final AtomicBoolean concluding = new AtomicBoolean();
 
@@ -179,7 +183,7 @@ final class GuardedRun implements GuardedProcess {
     /** Nothing of the run is alive. */
     private void empty(Ending ending) {
         if (concluding.compareAndSet(false, true)) {
-            await(outputRead);
+            awaitOutput();
             ended.tryComplete(ending);
         }
     }
@@ -199,6 +203,7 @@ final class GuardedRun implements GuardedProcess {
         new OutputLines(line -> {
                     if (!ended.future().isComplete()) {
                         output.accept(line);
+                        lineDelivered.set(true);
                     }
                 })
                 .drain(guard.getErrorStream());
@@ -268,13 +273,21 @@ final class GuardedRun implements GuardedProcess {
                 .execute(task);
     }
 
-    private static void await(CompletableFuture<Void> future) {
-        try {
-            future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // A process that escaped with the output open must not hold up the end of the run.
+    /** A busy node can need seconds to read what is left in the pipe, so this waits for as long as lines arrive. */
+    private void awaitOutput() {
+        for (int waits = 0; waits < MAX_OUTPUT_WAITS; waits++) {
+            lineDelivered.set(false);
+            try {
+                outputRead.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                return;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            } catch (ExecutionException | TimeoutException e) {
+                if (!lineDelivered.get()) {
+                    return; // A process that escaped with the output open must not hold up the end of the run.
+                }
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.config.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -19,6 +20,15 @@ class GuardOutputIT {
         GuardedShell shell = new GuardedShell().sh("echo one; echo two >&2; echo; printf 'thr\\303\\251\\377'");
         assertEquals(0, shell.exitCode());
         assertEquals(List.of("one", "two", "", "thr\u00e9\ufffd"), new ArrayList<>(shell.lines));
+    }
+
+    @Test
+    void slowReaderStillGetsTheLastLines() throws Exception {
+        GuardedShell shell = new GuardedShell();
+        shell.beforeLine = () -> LockSupport.parkNanos(100_000_000);
+
+        assertEquals(0, shell.sh("seq 25").exitCode());
+        assertEquals(25, shell.lines.size());
     }
 
     @Test

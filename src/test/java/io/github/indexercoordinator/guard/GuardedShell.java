@@ -24,6 +24,7 @@ final class GuardedShell {
 
     final String runId = UUID.randomUUID().toString();
     final Queue<String> lines = new ConcurrentLinkedQueue<>();
+    volatile Runnable beforeLine = () -> {};
     private final GuardLauncher launcher;
     private Duration grace = Duration.ofSeconds(1);
     private Duration waitForChildren = Duration.ZERO;
@@ -84,7 +85,10 @@ final class GuardedShell {
                 new GuardedCommand(
                         runId, List.of(command), directory, environment, grace, Streams.CAPTURED, waitForChildren),
                 term,
-                lines::add);
+                line -> {
+                    beforeLine.run();
+                    lines.add(line);
+                });
         process.aboutToKillChildren().onSuccess(warning -> process().killChildren());
         return this;
     }
