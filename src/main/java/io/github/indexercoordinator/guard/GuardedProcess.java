@@ -47,8 +47,13 @@ public interface GuardedProcess {
      * @param exitCode its own; 128 + n after signal n
      * @param byItself whether it ended by itself; otherwise its guard ended it, or we did in the guard's place
      * @param killedChildren whether child processes outlived it and were killed
+     * @param outputCut whether its output was not read to the end
      */
-    record Ending(int exitCode, boolean byItself, boolean killedChildren) {
+    record Ending(int exitCode, boolean byItself, boolean killedChildren, boolean outputCut) {
+        public Ending(int exitCode, boolean byItself, boolean killedChildren) {
+            this(exitCode, byItself, killedChildren, /* outputCut= */ false);
+        }
+
         public Ending(int exitCode, boolean byItself) {
             this(exitCode, byItself, false);
         }

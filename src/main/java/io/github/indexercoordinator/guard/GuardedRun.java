@@ -183,9 +183,14 @@ final class GuardedRun implements GuardedProcess {
     /** Nothing of the run is alive. */
     private void empty(Ending ending) {
         if (concluding.compareAndSet(false, true)) {
-            awaitOutput();
-            ended.tryComplete(ending);
+            endAfterOutput(ending);
         }
+    }
+
+    private void endAfterOutput(Ending ending) {
+        awaitOutput();
+        boolean cut = !outputRead.isDone();
+        ended.tryComplete(new Ending(ending.exitCode(), ending.byItself(), ending.killedChildren(), cut));
     }
 
     /** The guard is gone; unless it has said its last word, what it did not do is done now. */
@@ -193,7 +198,7 @@ final class GuardedRun implements GuardedProcess {
         if (concluding.compareAndSet(false, true)) {
             processes
                     .end(guard, command.runId(), killBy())
-                    .onSuccess(ended::tryComplete)
+                    .onSuccess(this::endAfterOutput)
                     .onFailure(ended::tryFail);
         }
         firstWord.complete("gone");

@@ -26,7 +26,7 @@ public record MemoryHistory(String node, RecentEvents events, RunOutputs outputs
     /** Answers only if the tail still has the first line. The state is read first, because lines may still arrive. */
     @Override
     public Future<OutputChunk> chunk(RunReference run, long offset) {
-        List<String> reasons = outputs.isOpen(run.id()) ? List.of(OutputChunk.STILL_RUNNING) : List.of();
+        List<String> reasons = outputs.whyPartial(run.id());
         return tail(run, 0)
                 .compose(tail -> offset == 0 && tail.from() == 0
                         ? Future.succeededFuture(OutputChunk.of(node, tail.text(), Optional.empty(), reasons))

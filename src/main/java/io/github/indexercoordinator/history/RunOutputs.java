@@ -6,9 +6,11 @@ import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +30,9 @@ public final class RunOutputs {
         Archive NONE = new Archive() {};
 
         default void append(String runId, String line) {}
+
+        /** The output lacks something that was never appended. */
+        default void markPartial(String runId, String reason) {}
 
         /** No more lines follow. */
         default void closeOutput(String runId) {}
@@ -56,6 +61,7 @@ public final class RunOutputs {
     private final class Output {
         private final OutputTail tail = new OutputTail(Limits.OUTPUT_BYTES);
         private volatile Duration last = clock.now();
+        private final Set<String> omissions = new LinkedHashSet<>();
         private boolean open = true;
         private boolean over;
         private boolean frequent;
@@ -86,11 +92,19 @@ public final class RunOutputs {
         archive.closeOutput(runId);
     }
 
-    /** Whether the run may still print. */
-    synchronized boolean isOpen(String runId) {
-        return Optional.ofNullable(outputs.get(runId))
-                .filter(output -> output.open)
-                .isPresent();
+    /** Records why some of the run's output was never received. Call this before {@link #close}. */
+    public synchronized void markPartial(String runId, String reason) {
+        Optional.ofNullable(outputs.get(runId)).ifPresent(output -> output.omissions.add(reason));
+        archive.markPartial(runId, reason);
+    }
+
+    /** Why the lines received so far are not the run's whole output. */
+    synchronized List<String> whyPartial(String runId) {
+        Output output = outputs.get(runId);
+        if (output == null) {
+            return List.of();
+        }
+        return output.open ? List.of(OutputChunk.STILL_RUNNING) : List.copyOf(output.omissions);
     }
 
     /** The run is over; the one that has been so for longest goes for it. */

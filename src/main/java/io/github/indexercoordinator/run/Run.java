@@ -41,6 +41,8 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 final class Run implements Lease.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("indexer.output");
+    private static final String OUTPUT_CUT =
+            "the output was not read to its end, because a process outside the run kept it open or the node was overloaded";
 
     private final RunStart start;
     private final IndexerSettings settings;
@@ -228,10 +230,11 @@ final class Run implements Lease.Listener {
         worked = age();
         soFar = Optional.of(RunResult.of(ending.exitCode()));
         if (ending.killedChildren()) {
-            LOG.atWarn()
-                    .addKeyValue("indexer", settings.id())
-                    .addKeyValue("run", start.id())
-                    .log(ending.killedChildrenWarning());
+            warning().log(ending.killedChildrenWarning());
+        }
+        if (ending.outputCut()) {
+            warning().log(OUTPUT_CUT);
+            resources.outputs().markPartial(start.id(), OUTPUT_CUT);
         }
         if (stopping == null && ending.byItself()) {
             host.onContext(plan.ended(ending.exitCode()), this::next);
@@ -359,6 +362,10 @@ final class Run implements Lease.Listener {
         if (timeout != null) {
             timeout.cancel();
         }
+    }
+
+    private LoggingEventBuilder warning() {
+        return LOG.atWarn().addKeyValue("indexer", settings.id()).addKeyValue("run", start.id());
     }
 
     private LoggingEventBuilder error() {

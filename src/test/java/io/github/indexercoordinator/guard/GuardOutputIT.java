@@ -1,11 +1,13 @@
 package io.github.indexercoordinator.guard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -29,6 +31,19 @@ class GuardOutputIT {
 
         assertEquals(0, shell.sh("seq 25").exitCode());
         assertEquals(25, shell.lines.size());
+        assertFalse(shell.ending().outputCut());
+    }
+
+    @Test
+    void outputThatIsNotReadInTimeIsReportedAsCut() throws Exception {
+        GuardedShell shell = new GuardedShell();
+        Semaphore reading = new Semaphore(0);
+        shell.beforeLine = reading::acquireUninterruptibly;
+        try {
+            assertTrue(shell.sh("echo last").ending().outputCut());
+        } finally {
+            reading.release();
+        }
     }
 
     @Test

@@ -175,6 +175,14 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     }
 
     @Override
+    public void markPartial(String runId, String reason) {
+        Recording recording = recordings.get(runId);
+        if (recording != null) {
+            recording.notReceived.add(reason);
+        }
+    }
+
+    @Override
     public void closeOutput(String runId) {
         Recording recording = recordings.get(runId);
         if (recording != null) {
@@ -257,7 +265,11 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         final long number = sequence.incrementAndGet();
         final OutputBuffer buffer = new OutputBuffer(buffered);
         final Queue<RecordLine> events = new ConcurrentLinkedQueue<>();
+        /** Why the files lack output that is in the buffer. Short output is stored whole despite these. */
         final Set<String> omissions = new CopyOnWriteArraySet<>();
+        /** Why output never reached the buffer. */
+        final Set<String> notReceived = new CopyOnWriteArraySet<>();
+
         final AtomicBoolean ended = new AtomicBoolean();
         volatile boolean failure;
         volatile boolean summarized;
@@ -307,8 +319,9 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
 
         private void summarize() {
             Optional<String> text = output.inlineText();
-            OutputSummary summary = new OutputSummary(
-                    buffer.bytes(), buffer.lines(), text, text.isPresent() ? List.of() : List.copyOf(omissions));
+            List<String> reasons = new ArrayList<>(text.isPresent() ? Set.of() : omissions);
+            reasons.addAll(notReceived);
+            OutputSummary summary = new OutputSummary(buffer.bytes(), buffer.lines(), text, reasons);
             RecordLine line = new RecordLine(clock.millis(), id, RecordLine.OUTPUT, summary.json());
             lines.add(line);
             attempt(() -> {

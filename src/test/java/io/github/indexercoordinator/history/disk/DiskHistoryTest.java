@@ -346,6 +346,17 @@ final class DiskHistoryTest {
         assertThat(output.partial().orElseThrow()).contains("MB are free");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 5_000})
+    void outputThatWasNotReceivedInFullIsPartialAfterARestart(int lines) {
+        Node node = new Node();
+        SampleRun run = node.begin("price", "succeeded", "http", lines);
+        node.recorder.markPartial(run.id(), "it was cut");
+        node.end(run);
+
+        assertThat(new Node().full(run).partial()).contains("The output from web1 is partial: it was cut.");
+    }
+
     @Test
     void anUnwritableDiskIsTheReasonForMissingOutput() {
         freeSpace = (directory, bytes) -> {
