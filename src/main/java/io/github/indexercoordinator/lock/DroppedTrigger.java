@@ -3,6 +3,7 @@ package io.github.indexercoordinator.lock;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Records that a pause has dropped a trigger. The record is outstanding until the job's next run or {@code cancel}. */
 public final class DroppedTrigger {
@@ -13,21 +14,20 @@ public final class DroppedTrigger {
 
     /** When a pause first dropped a trigger since the job's last run started. */
     public static Optional<Instant> outstanding(Ledger ledger) {
-        return ledger.get(FIELD).map(LedgerField.Tagged::value).filter(at -> at.toEpochMilli() > settledUntil(ledger));
-    }
-
-    /** Records a drop at a time in µs. An outstanding record stays, so a long pause causes one write. */
-    static Ledger record(Ledger ledger, long clock) {
-        return outstanding(ledger).isPresent() ? ledger : recordAgain(ledger, clock);
+        // The field's value is the time of the first drop, and its tag that of the newest.
+        return ledger.get(FIELD).stream()
+                .flatMap(drops -> Stream.of(drops.value(), Instant.ofEpochMilli(drops.fence() / 1000)))
+                .filter(at -> at.toEpochMilli() > settledUntil(ledger))
+                .findFirst();
     }
 
     /**
-     * Replaces an outstanding record. A new process cannot know whether the store has lost the run that answered that
-     * record, and the nodes that remember the run would ignore it.
+     * Records a drop at a time in µs. An outstanding record is not enough: the store may have lost a run that answered
+     * it, and the nodes that remember that run would ignore the record.
      */
-    static Ledger recordAgain(Ledger ledger, long clock) {
+    static Ledger record(Ledger ledger, long clock) {
         long at = Math.max(clock / 1000, settledUntil(ledger) + 1);
-        return ledger.withNewest(FIELD, clock, Instant.ofEpochMilli(at));
+        return ledger.withNewest(FIELD, at * 1000, outstanding(ledger).orElse(Instant.ofEpochMilli(at)));
     }
 
     /** The time up to which a run or a {@code cancel} has answered what was due, in milliseconds since 1970. */

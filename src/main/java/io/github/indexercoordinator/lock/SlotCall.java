@@ -56,7 +56,7 @@ public record SlotCall(String slotId, Duration calledAt, String user) {
         }
         boolean paused = ledger.pause().until() > locks.clock();
         if (paused && !wasWaitingBeforePause(ledger, want)) {
-            return refusal(Kind.PAUSED, ledger, DroppedTrigger.recordAgain(ledger, locks.clock()));
+            return refusal(Kind.PAUSED, ledger, DroppedTrigger.record(ledger, locks.clock()));
         }
         // This is also stored with a grant, which may be retracted after the other callers have exited.
         Ledger waiting = WaitingCalls.record(informed, want, locks.clock());

@@ -90,4 +90,21 @@ final class DataLossTest {
 
         assertThat(fleet.trigger("web2", "a", "t2")).startsWith("queued");
     }
+
+    @Test
+    void triggerDroppedByAnOutdatedPauseIsReported() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        shop.pause("a", Duration.ofMinutes(10));
+        fleet.trigger("web2", "a", "t1");
+        fleet.advanceSeconds(1);
+        shop.resume("a");
+        fleet.trigger("web1", "a", "t2");
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(5);
+        fleet.store().forget();
+
+        assertThat(fleet.trigger("web2", "a", "t3")).isEqualTo("skipped paused");
+        fleet.advanceSeconds(300);
+        assertThat(shop.problems()).containsExactly("missed-run a");
+    }
 }
