@@ -160,7 +160,9 @@ public record Ledger(
 
     private boolean hasLostFailuresOf(Ledger known) {
         RunInfo run = last.info();
-        if (run.failures().times() > 0 || known.last.info().failures().times() == 0) {
+        boolean failedItself =
+                run.failures().times() > 0 && run.failures().runId().equals(OwnerToken.runId(last.token()));
+        if (failedItself || !run.failures().precede(known.last.info().failures())) {
             return false;
         }
         long knownEnd = Math.max(RunStats.of(known).endedAt(), known.endOfArchivedRun());

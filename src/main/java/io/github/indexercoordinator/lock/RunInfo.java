@@ -52,6 +52,12 @@ public record RunInfo(
         /** The last run has not failed. */
         public static final Failures NONE = new Failures(0, 0, "", "", "");
 
+        /** Whether the other failures exist, and continue or follow these. */
+        boolean precede(Failures other) {
+            boolean earlier = times == 0 || since < other.since || (since == other.since && times < other.times);
+            return other.times > 0 && earlier;
+        }
+
         /** What an outcome makes of them: a run that was cut short says nothing of its work. */
         private Failures after(String outcome, long at, String where, String run) {
             return switch (outcome) {

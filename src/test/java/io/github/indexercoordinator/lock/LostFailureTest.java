@@ -35,4 +35,26 @@ final class LostFailureTest {
         assertThat(failuresAfter("interrupted")).isEqualTo(1);
         assertThat(failuresAfter("succeeded")).isZero();
     }
+
+    @Test
+    void runAfterAnOlderSnapshotKeepsTheNewestFailure() {
+        Ledger snapshot = ended(started(Ledger.NONE, 1), "failed", 2);
+        Ledger known = ended(started(snapshot, 3), "failed", 4);
+        Ledger stored = started(snapshot, 5);
+
+        assertThat(failures(stored.completedBy(known))).isEqualTo(failures(known));
+    }
+
+    @Test
+    void newFailureAfterAnOlderSnapshotIsNotReplaced() {
+        Ledger snapshot = ended(started(Ledger.NONE, 1), "failed", 2);
+        Ledger known = ended(started(ended(started(snapshot, 3), "failed", 4), 5), "failed", 6);
+        Ledger stored = ended(started(snapshot, 7), "failed", 8);
+
+        assertThat(failures(stored.completedBy(known))).isEqualTo(failures(stored));
+    }
+
+    private static RunInfo.Failures failures(Ledger ledger) {
+        return ledger.last().info().failures();
+    }
 }
