@@ -117,6 +117,11 @@ final class ExecCall implements Exec.Workload {
     }
 
     @Override
+    public void resultNotStored() {
+        lines.accept("note " + messages.resultNotStored());
+    }
+
+    @Override
     public void leaseLost(Lease.Loss how) {
         lines.accept("note " + messages.leaseLost(how));
     }

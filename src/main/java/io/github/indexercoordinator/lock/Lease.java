@@ -44,6 +44,7 @@ public final class Lease {
     private Timers.@Nullable Timer deadline;
     private boolean lost;
     private boolean over;
+    private boolean resultStored;
 
     /** Hears of the lease. */
     public interface Listener {
@@ -303,6 +304,11 @@ public final class Lease {
         return asked.compose(all -> release.written.future()).map(written -> stores.toldIn(told));
     }
 
+    /** Whether enough stores have applied the {@link #release}. It also completes without them, after a long outage. */
+    public boolean isResultStored() {
+        return resultStored;
+    }
+
     /** Renews no more, and leaves the locks to their end: it is not proven that the work is gone. */
     public void letRunOut() {
         stop();
@@ -360,6 +366,7 @@ public final class Lease {
                         part.store, base.after(write, next), answer.result().clock(), clock.now());
                 informed.add(part.store);
                 if (informed.size() >= stores.quorum()) {
+                    resultStored = true;
                     written.tryComplete();
                 }
                 return Future.succeededFuture(true);

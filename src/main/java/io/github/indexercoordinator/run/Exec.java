@@ -11,9 +11,7 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
-import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Decision;
-import io.github.indexercoordinator.lock.Dependents;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
@@ -137,6 +135,9 @@ public final class Exec implements Lease.Listener {
 
         /** Reports that all of the work's processes have exited, before the locks are released. */
         default void exited(Ending ending) {}
+
+        /** Reports that the stores were down for too long to record how the work ended. */
+        default void resultNotStored() {}
 
         /** Reports that the command of an {@code exec --slot} is about to start. */
         default void slotRunStarted() {}
@@ -392,7 +393,12 @@ public final class Exec implements Lease.Listener {
         RunOutcome ownOutcome = workload.hasResult() ? byExitCode : RunOutcome.INTERRUPTED;
         Optional<RunResult> exit = Optional.of(own).filter(code -> workload.hasResult());
         release(leased, endOf(run, stopped ? RunOutcome.LOCK_LOST : ownOutcome), exit, worked)
-                .onSuccess(free -> result.tryComplete(new Result.Ended(ending.exitCode(), stopped)));
+                .onSuccess(free -> {
+                    if (!leased.isResultStored()) {
+                        workload.resultNotStored();
+                    }
+                    result.tryComplete(new Result.Ended(ending.exitCode(), stopped));
+                });
     }
 
     private LastRun endOf(LastRun run, RunOutcome outcome) {
@@ -408,19 +414,10 @@ public final class Exec implements Lease.Listener {
                 return leased.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
             }
             workload.slotRunEnded(outcome == RunOutcome.SUCCEEDED);
-            return leased.release(
-                    over, ledger -> slotRunEnded(ledger, over, outcome), events.announcement(over, event));
+            Settlement settlement =
+                    Settlement.ofSlotRun(over, outcome, order.target().dependents());
+            return leased.release(over, settlement.change(), events.announcement(over, event));
         });
-    }
-
-    private Ledger slotRunEnded(Ledger ledger, LastRun over, RunOutcome outcome) {
-        if (!outcome.completed()) {
-            return SlotRun.abandon(ledger, over, over.info().endedAt());
-        }
-        Ledger ended = AbandonedRun.withdraw(ledger, over.fence()).ended(over, /* completed= */ false);
-        return outcome == RunOutcome.SUCCEEDED
-                ? Dependents.recordSuccess(ended, over.fence(), order.target().dependents())
-                : ended;
     }
 
     @Override

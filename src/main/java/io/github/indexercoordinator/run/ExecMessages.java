@@ -23,6 +23,10 @@ public record ExecMessages(List<String> locks) {
         return about("the lease is lost (" + cause + "); stopping the command");
     }
 
+    public String resultNotStored() {
+        return about("the lock stores are down, so this result may be missing from status and notifications");
+    }
+
     /** Why an {@code exec --slot} has not started, or not yet. */
     public String slotRefused(Exec.Result.SlotRefused refused) {
         return about(

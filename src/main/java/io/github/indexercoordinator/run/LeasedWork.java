@@ -179,6 +179,10 @@ final class LeasedWork implements Lease.Listener {
         return lease.release(ledger -> recordChildren(recordResult.apply(ledger), ended), released);
     }
 
+    boolean isResultStored() {
+        return lease.isResultStored();
+    }
+
     /** The children of a run that was stopped are killed on purpose. */
     private Ledger recordChildren(Ledger ledger, LastRun ended) {
         RunInfo run = ended.info();

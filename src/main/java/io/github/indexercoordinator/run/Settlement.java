@@ -1,12 +1,14 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.Dependents;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.lock.SlotRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,20 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
                 ledger -> AtMostOnce.abandon(ledger, run, run.info().endedAt()),
                 Optional.empty(),
                 /* abandoned= */ true);
+    }
+
+    /** Like any {@code exec}, it settles nothing: queued triggers and retries stay pending. */
+    static Settlement ofSlotRun(LastRun run, RunOutcome outcome, List<String> dependents) {
+        if (!outcome.completed()) {
+            return new Settlement(
+                    ledger -> SlotRun.abandon(ledger, run, run.info().endedAt()),
+                    Optional.empty(),
+                    /* abandoned= */ true);
+        }
+        return new Settlement(ledger -> {
+            Ledger ended = AbandonedRun.withdraw(ledger, run.fence()).ended(run, /* completed= */ false);
+            return outcome == RunOutcome.SUCCEEDED ? Dependents.recordSuccess(ended, run.fence(), dependents) : ended;
+        });
     }
 
     private static Ledger settle(Ledger ledger, LastRun run) {

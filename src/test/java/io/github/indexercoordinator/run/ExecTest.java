@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.UnprovenEndException;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockWaiter;
 import io.github.indexercoordinator.lock.Memory;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,5 +175,32 @@ final class ExecTest {
                 () -> Instant.ofEpochMilli(time.now().toMillis()),
                 tokens,
                 workload);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, false", "300, true"})
+    void callerIsWarnedIfTheResultCannotBeStored(long outageSeconds, boolean expected) {
+        AtomicBoolean warned = new AtomicBoolean();
+        Exec.Workload work = workFor(Duration.ofSeconds(5));
+        Future<Exec.Result> result = request("price", MINUTE, new Exec.Workload() {
+                    @Override
+                    public GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException {
+                        store.silent = true;
+                        return work.start(run, first);
+                    }
+
+                    @Override
+                    public void resultNotStored() {
+                        warned.set(true);
+                    }
+                })
+                .run();
+
+        time.advance(Duration.ofSeconds(outageSeconds));
+        store.silent = false;
+        time.advance(MINUTE);
+
+        assertThat(result.result()).isEqualTo(new Exec.Result.Ended(0, /* leaseLost= */ false));
+        assertThat(warned.get()).isEqualTo(expected);
     }
 }

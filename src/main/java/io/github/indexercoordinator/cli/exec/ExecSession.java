@@ -203,6 +203,11 @@ public final class ExecSession implements Exec.Workload {
     }
 
     @Override
+    public void resultNotStored() {
+        alarms.accept(messages.resultNotStored());
+    }
+
+    @Override
     public void leaseLost(Lease.Loss how) {
         lossReported = true;
         alarms.accept(messages.leaseLost(how));

@@ -122,6 +122,13 @@ final class DueRunCheck {
         open.removeIf(due -> due.job.equals(job) && due.cause != Cause.FAILURE);
     }
 
+    /** Takes an {@code exec} that has warned its caller that no store has its result. */
+    void reportedToCaller(Work exec) {
+        if (open.removeIf(due -> due.cause == Cause.FAILURE && exec.countsFor(due.job) && due.at == exec.endedAt)) {
+            facts.exception("failure of an exec reported only to its caller, after a long outage", exec);
+        }
+    }
+
     /** Whether a run that starts now has a reason that no earlier run has served. */
     boolean needsRun(String job) {
         boolean followsUpstream = acceptedDependents.remove(job);

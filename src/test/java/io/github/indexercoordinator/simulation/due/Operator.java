@@ -2,12 +2,15 @@ package io.github.indexercoordinator.simulation.due;
 
 import static io.github.indexercoordinator.simulation.World.MINUTE;
 import static io.github.indexercoordinator.simulation.World.SECOND;
+import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.Memory;
@@ -22,6 +25,7 @@ import io.github.indexercoordinator.simulation.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the command line: {@code pause}, {@code resume}, {@code exec}, {@code release --force} and {@code cancel}. */
 final class Operator {
@@ -139,11 +143,21 @@ final class Operator {
         Host host = new Host(world, shell.name);
         LockStores stores = new Connection(world, history.store, host, Connection.Role.LOCKS).asStores();
         WorkHost workHost = new WorkHost(stores, Optional.empty(), host, host.clock(), world.random, host.context());
-        Exec.Workload workload = (run, first) -> {
-            Work work = new Work(world, kind, jobs, host, run.token(), first);
-            history.started(work);
-            play(script, work);
-            return work;
+        Exec.Workload workload = new Exec.Workload() {
+            private @Nullable Work work;
+
+            @Override
+            public Work start(LastRun run, GuardTerm first) {
+                work = new Work(world, kind, jobs, host, run.token(), first);
+                history.started(work);
+                play(script, work);
+                return work;
+            }
+
+            @Override
+            public void resultNotStored() {
+                history.dueRuns.reportedToCaller(requireNonNull(work));
+            }
         };
         new Exec(order, workHost, new Memory(), host.wallClock(), host::newToken, workload)
                 .run()
