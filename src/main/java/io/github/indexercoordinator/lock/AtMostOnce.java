@@ -63,9 +63,17 @@ public final class AtMostOnce {
      */
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
         return unsettledMark(ledger)
-                .filter(mark -> !locks.jobTaken() && !mark.value().equals(token))
+                .filter(mark ->
+                        hasLostLock(ledger, mark, locks) && !mark.value().equals(token))
                 .map(mark -> abandonMarked(ledger, mark, locks.clock() / 1000))
                 .or(() -> SlotRun.abandonExpired(ledger, locks, token));
+    }
+
+    /** An {@code exec} of several jobs can take the expired lock before any node has seen it free. */
+    private static boolean hasLostLock(Ledger ledger, Tagged<String> mark, LockObservation locks) {
+        // A retracted grant keeps its mark while the lock is taken, because the holder may be running its trigger.
+        boolean inProgress = Decision.begun(ledger, mark.value());
+        return inProgress ? !locks.heldByLastRun() : !locks.jobTaken();
     }
 
     private static Ledger abandonMarked(Ledger ledger, Tagged<String> mark, long now) {

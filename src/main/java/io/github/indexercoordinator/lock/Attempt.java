@@ -84,7 +84,7 @@ final class Attempt {
         }
         LockObservation locks = new LockObservation(
                 obstacles.indexerTaken() || ownRunActive.getAsBoolean(),
-                obstacles.unrecorded() && !ownRunActive.getAsBoolean(),
+                obstacles.unrecorded(reading.ledger()) && !ownRunActive.getAsBoolean(),
                 obstacles.groupTaken(),
                 reading.clock(),
                 readAt);

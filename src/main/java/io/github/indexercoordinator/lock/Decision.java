@@ -98,7 +98,7 @@ public final class Decision {
 
     private static Answer decideTriggers(
             Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
-        boolean running = locks.jobTaken() && !locks.unrecordedHolder() && unfinished(ledger);
+        boolean running = locks.heldByLastRun() && unfinished(ledger);
         boolean pending = ledger.queued();
         boolean newRequest = false;
         long need = ledger.wanted();

@@ -36,6 +36,11 @@ public record Holder(
                         : Optional.empty());
     }
 
+    /** Whether it is the last run in its store's ledger, or in this one. */
+    boolean isRecordedIn(Ledger merged) {
+        return run.isPresent() || owner.equals(merged.last().token());
+    }
+
     /** The holder's node; empty for another program, and for a lock that was taken away. */
     public Optional<String> node() {
         return run.map(RunInfo::node).or(() -> OwnerToken.node(owner));

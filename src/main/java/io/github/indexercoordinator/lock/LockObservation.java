@@ -16,4 +16,9 @@ public record LockObservation(
     public LockObservation(boolean jobTaken, boolean groupTaken, long clock, Duration readAt) {
         this(jobTaken, /* unrecordedHolder= */ false, groupTaken, clock, readAt);
     }
+
+    /** Whether the lock's holder may be the ledger's last run. */
+    boolean heldByLastRun() {
+        return jobTaken && !unrecordedHolder;
+    }
 }

@@ -165,7 +165,12 @@ public record LockOperations(LockStores stores) {
 
     /** Drops a job's queued trigger and planned retry. A run in progress continues, but would not be repeated. */
     public Future<Changed> dropPending(String indexer, String by) {
-        return change(indexer, status -> Cancellation.dropPending(status.ledger(), by, status.clock()));
+        return change(indexer, status -> {
+            // A run that has already died must be recorded first, because nothing reports a settled one.
+            Ledger ledger = AtMostOnce.abandonExpired(status.ledger(), status.observation(), NOBODY)
+                    .orElse(status.ledger());
+            return Cancellation.dropPending(ledger, by, status.clock());
+        });
     }
 
     /** Writes back what the stores have lost of a ledger. */

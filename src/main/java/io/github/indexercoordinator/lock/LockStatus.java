@@ -4,6 +4,7 @@ import io.github.indexercoordinator.lock.LockStore.Lock;
 import io.github.indexercoordinator.lock.LockStore.View;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +77,14 @@ public record LockStatus(
     /** Who has the lock, in the first store that shows anybody. */
     public Optional<Holder> holder() {
         return holders.values().stream().flatMap(Optional::stream).findFirst();
+    }
+
+    /** The job's own lock as a decision would see it, without the locks of its groups. */
+    LockObservation observation() {
+        List<Holder> all = holders.values().stream().flatMap(Optional::stream).toList();
+        boolean taken = !all.isEmpty();
+        boolean unrecorded = taken && all.stream().noneMatch(holder -> holder.isRecordedIn(ledger));
+        return new LockObservation(taken, unrecorded, /* groupTaken= */ false, clock, Duration.ZERO);
     }
 
     /** How long nothing may start yet; empty when nobody has paused it. */

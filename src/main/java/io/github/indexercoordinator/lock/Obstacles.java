@@ -67,9 +67,9 @@ record Obstacles(
                         .anyMatch(holder -> holder.name().equals(holders.get(0).name()) && holder.foreign());
     }
 
-    /** Whether the job's own lock is taken, and no store's ledger of the job records a run of its holder. */
-    boolean unrecorded() {
-        return indexerTaken && holders.stream().allMatch(holder -> holder.run().isEmpty());
+    /** Whether the job's own lock is taken, and neither a store's ledger nor the merged one records its holder. */
+    boolean unrecorded(Ledger merged) {
+        return indexerTaken && holders.stream().noneMatch(holder -> holder.isRecordedIn(merged));
     }
 
     /** The time until all of them have expired, unless they are renewed. */

@@ -94,7 +94,7 @@ public record SlotCall(String slotId, Duration calledAt, String user) {
 
     private static boolean isOwnRunActive(Ledger ledger, LockObservation locks) {
         RunInfo last = ledger.last().info();
-        return locks.jobTaken() && !locks.unrecordedHolder() && last.countsAsResult() && last.endedAt() == 0;
+        return locks.heldByLastRun() && last.countsAsResult() && last.endedAt() == 0;
     }
 
     /** Like a queued trigger, such a call survives the pause. */

@@ -48,7 +48,7 @@ public final class SlotRun {
      * @param token the caller's; a run with this token has not started yet
      */
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
-        return locks.jobTaken() || ledger.last().token().equals(token)
+        return locks.heldByLastRun() || ledger.last().token().equals(token)
                 ? Optional.empty()
                 : abandonUnfinished(ledger, locks.clock() / 1000);
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.lock.AtMostOnce;
+import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -97,5 +98,34 @@ final class OnInterruptTest {
 
         assertThat(fleet.runs()).containsExactly("a@web1#1");
         assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isTrue();
+    }
+
+    @Test
+    void crashIsReportedWhileADeploymentHoldsTheExpiredLock() throws Exception {
+        ObservedFleet shop = deploymentAfterCrash();
+        fleet.advanceSeconds(300);
+
+        assertThat(shop.messages()).containsExactly("opened interrupted a");
+    }
+
+    @Test
+    void cancelDoesNotHideACrashThatNoNodeHasNoticed() throws Exception {
+        ObservedFleet shop = deploymentAfterCrash();
+        shop.cancel("a");
+        fleet.advanceSeconds(300);
+
+        assertThat(shop.messages()).containsExactly("opened interrupted a");
+    }
+
+    /** No node is left to notice the expiry before the deployment takes the lock. A new one starts afterwards. */
+    private ObservedFleet deploymentAfterCrash() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        fleet.trigger("web1", "a", "t1");
+        fleet.kill("web1");
+        fleet.kill("web2");
+        fleet.advanceSeconds(65);
+        assertThat(shop.exec("--all").hasStarted()).isTrue();
+        fleet.start(JOBS, "web2");
+        return shop;
     }
 }
