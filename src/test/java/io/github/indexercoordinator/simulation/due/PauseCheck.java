@@ -4,7 +4,9 @@ import static io.github.indexercoordinator.simulation.World.MS;
 
 import io.github.indexercoordinator.simulation.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The newest acknowledged {@code pause} or {@code resume} of a job decides whether it runs. */
@@ -15,6 +17,8 @@ final class PauseCheck {
     private final World world;
     private final Facts facts;
     private final Map<String, Order> newest = new HashMap<>();
+    /** For each job, the newest order before its last run, and all orders since. */
+    private final Map<String, List<Order>> orders = new HashMap<>();
 
     /** @param until the end of the pause; for a resume, the same as {@code at} */
     private record Order(long at, long until) {}
@@ -25,7 +29,9 @@ final class PauseCheck {
     }
 
     void paused(String job, Duration length) {
-        newest.put(job, new Order(world.now(), world.now() + length.toMillis() * MS));
+        Order order = new Order(world.now(), world.now() + length.toMillis() * MS);
+        newest.put(job, order);
+        orders.computeIfAbsent(job, first -> new ArrayList<>()).add(order);
     }
 
     void resumed(String job) {
@@ -37,24 +43,18 @@ final class PauseCheck {
         return order != null && world.now() < order.until();
     }
 
-    /** Whether the job's newest order is a pause that the store has lost, even if a node has restored it since. */
-    boolean wasPauseLost(String job) {
-        Order order = newest.get(job);
-        return order != null
-                && order.until() > order.at()
-                && facts.lossOf(order.at()).isPresent();
-    }
-
-    /** Whether the store has lost the job's newest resume, and with it the pause that had stopped the overdue clock. */
-    boolean wasResumeLost(String job) {
-        Order order = newest.get(job);
-        return order != null
-                && order.until() == order.at()
-                && facts.lossOf(order.at()).isPresent();
+    /**
+     * Whether the store has lost an order that affects the job's overdue clock, even if a node has restored it since.
+     * That is the newest order, or any that was given after the last run started.
+     */
+    boolean wasOrderLost(String job) {
+        return orders.getOrDefault(job, List.of()).stream()
+                .anyMatch(order -> facts.lossOf(order.at()).isPresent());
     }
 
     void started(String job, Host node) {
         Order order = newest.get(job);
+        orders.getOrDefault(job, new ArrayList<>()).removeIf(older -> !older.equals(order));
         if (order != null && world.now() > order.at() + IN_FLIGHT && world.now() < order.until() - IN_FLIGHT) {
             violated("run started although the newest order is a pause", job, order, node);
         }

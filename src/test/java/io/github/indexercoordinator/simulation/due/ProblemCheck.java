@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.rules.HealthReport;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.notify.RecordingNotifier;
 import io.github.indexercoordinator.simulation.World;
 import java.time.Duration;
@@ -41,6 +42,9 @@ final class ProblemCheck {
     private final Map<Problem.Key, Long> firstShown = new HashMap<>();
     /** The jobs whose newest {@code missed-run} problem came from a store outage, and not from a pause. */
     private final Set<String> missedInOutage = new HashSet<>();
+
+    /** The runs that an {@code interrupted} problem has named. */
+    private final Set<String> namedRuns = new HashSet<>();
 
     private final Map<String, Long> lastHeartbeat = new HashMap<>();
     private final Map<String, Long> lastCancel = new HashMap<>();
@@ -85,6 +89,9 @@ final class ProblemCheck {
                 missedInOutage.add(problem.subject());
             } else if (problem.kind().equals("missed-run")) {
                 missedInOutage.remove(problem.subject());
+            }
+            if (problem.kind().equals("interrupted")) {
+                namedRuns.add(problem.notes().runId());
             }
             if (before.putIfAbsent(problem.key(), startOf(problem)) == null) {
                 world.tell("PROBLEM on %s: %s: %s", node.name, problem.kind(), problem.summary());
@@ -189,17 +196,17 @@ final class ProblemCheck {
     private boolean wasFalseAlarm(Problem.Key key) {
         String subject = key.subject();
         return switch (key.kind()) {
-            case "interrupted" -> !facts.any(work -> work.countsFor(subject) && work.abandoned && isOpen(work));
+            case "interrupted" ->
+                !facts.any(work -> work.countsFor(subject)
+                        && work.abandoned
+                        && isOpen(work)
+                        && namedRuns.contains(OwnerToken.runId(work.token)));
             case "exec-failed" ->
                 !facts.any(work -> work.kind == Work.Kind.DEPLOYMENT
                         && !work.isRunning()
                         && work.outcome != Work.Outcome.SUCCEEDED
                         && isOpen(work));
-            case "overdue" ->
-                pauses.isPaused(subject)
-                        || pauses.wasPauseLost(subject)
-                        || pauses.wasResumeLost(subject)
-                        || ranInTime(subject);
+            case "overdue" -> pauses.isPaused(subject) || pauses.wasOrderLost(subject) || ranInTime(subject);
             default -> false;
         };
     }
