@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.snapshot.Expectation;
+import io.github.indexercoordinator.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Pause;
@@ -167,5 +168,17 @@ final class JobRulesTest {
         fleet.grantRetracted(Duration.ofSeconds(20));
 
         assertThat(fleet.problems()).isEqualTo("overdue price");
+    }
+
+    @Test
+    void triggerDroppedInAnOutageOutlastsARunWhoseEndIsNotStored() throws Exception {
+        SnapshotBuilder outage = new SnapshotBuilder("timeout: 1h");
+        outage.running(Duration.ofMinutes(5), Duration.ofSeconds(50));
+        JobStatus job = outage.build().jobs().get(0);
+
+        assertThat(MissedRunRule.isOutstanding(job, SnapshotBuilder.NOW.minusSeconds(60), SnapshotBuilder.NOW))
+                .isTrue();
+        assertThat(MissedRunRule.isOutstanding(job, SnapshotBuilder.NOW.minusSeconds(600), SnapshotBuilder.NOW))
+                .isFalse();
     }
 }
