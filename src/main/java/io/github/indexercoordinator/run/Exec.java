@@ -287,7 +287,7 @@ public final class Exec implements Lease.Listener {
         lastResponse = host.clock().now();
         Duration left = timeUntil(deadline);
         if (order.slot().isPresent() && !order.resumes()) {
-            result.tryComplete(new Result.SlotRefused(outcome.answer().kind(), outcome.holder()));
+            result.tryComplete(new Result.SlotRefused(outcome.answer().kind(), blocker(outcome)));
         } else if (waiter.yielding()) {
             retryIn(nextFastPoll()); // even past the deadline, because a lock without a holder is never refused
         } else if (left.isZero()) {
@@ -306,6 +306,14 @@ public final class Exec implements Lease.Listener {
                     .compose(reserved -> isNextInLine(outcome.holder().get(), left))
                     .onSuccess(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(latest))));
         }
+    }
+
+    /** A deployment also holds the job's own lock, but only its own lock shows what it is. */
+    private static Optional<Holder> blocker(RaceOutcome.Refused outcome) {
+        return outcome.holders().stream()
+                .filter(holder -> holder.name().equals(Deployment.LOCK))
+                .findFirst()
+                .or(outcome::holder);
     }
 
     private Future<Boolean> isNextInLine(Holder holder, Duration patience) {

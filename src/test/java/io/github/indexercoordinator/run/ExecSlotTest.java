@@ -92,6 +92,17 @@ final class ExecSlotTest {
     }
 
     @Test
+    void messageNamesTheRunningDeployment() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        shop.exec("--all");
+
+        Exec.Result result = shop.attempt("a", shop.slotCall()).result().result();
+
+        assertThat(new ExecMessages(List.of("a")).slotRefused((Exec.Result.SlotRefused) result))
+                .isEqualTo("a: blocked by exec --all on shell");
+    }
+
+    @Test
     void waitsWhileADeploymentWaitsAndThroughThePauseOfAFailedOne() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {}, b: {} }");
         fleet.trigger("web1", "b", "t1");
