@@ -9,12 +9,14 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -95,6 +97,61 @@ final class MixedFleetIT {
         checkRolledBack(old);
 
         assertThat(folder.resolve("overlaps")).doesNotExist();
+    }
+
+    @Test
+    void slotCallsExcludeTheOldNodeAndNeverMakeItRunTheJob() throws Exception {
+        Files.writeString(folder.resolve("work.sh"), WORK);
+        Files.createFile(folder.resolve("journal"));
+        String settings = stores.yaml(Setup.REDIS) + SETTINGS + "door: { socket: door }\n";
+        JarNode old = new JarNode("web1", folder, settings);
+        nodes.add(old);
+        old.start(Release.V0_2.jar());
+        JarNode cron = new JarNode("web2", folder, settings); // never started
+
+        startLongRun(old, "price", "first");
+        assertThat(exitCode(callSlot(cron, "price", "skipped"))).isZero();
+        Files.createFile(folder.resolve("waited.hold"));
+        Process waited = waiting(callSlot(cron, "stock", "waited"));
+        finish("price");
+        pollSlowly("the call has started", () -> journal().contains("waited"));
+        assertThat(old.trigger("stock", "queued").getString("event")).isEqualTo("queued");
+        finish("waited");
+        assertThat(exitCode(waited)).isZero();
+        old.awaitDone("stock", "queued");
+        assertThat(exitCode(callSlot(cron, "stock", "finished"))).isZero();
+
+        Files.createFile(folder.resolve("killed.hold"));
+        Process running = callSlot(cron, "price", "killed");
+        pollSlowly("the call has started", () -> journal().contains("killed"));
+        waiting(callSlot(cron, "stock", "abandoned")).destroyForcibly().onExit().join();
+        running.destroyForcibly().onExit().join();
+        pollSlowly(
+                "the lease has expired", () -> !old.get("/api/indexers/price").getBoolean("held"));
+        assertThat(storedLedgers(Setup.REDIS)).contains("\"slotRun\"", "\"slotCalls\"");
+
+        // A node that starts, as after a rollback, looks for pending and interrupted runs.
+        old.start(Release.V0_2.jar());
+        run(old, "payments", "rolled-back");
+        assertThat(journal()).containsExactly("price", "waited", "stock", "finished", "killed", "payments");
+        run(old, "price", "rolled-back");
+        run(old, "stock", "rolled-back");
+
+        assertThat(journal()).endsWith("payments", "price", "stock");
+        assertThat(folder.resolve("overlaps")).doesNotExist();
+        assertThat(old.log()).doesNotContain("level=error", "Exception");
+    }
+
+    /** Starts a call in a slot of its own, whose command writes {@code name} to the journal. */
+    private Process callSlot(JarNode server, String job, String name) throws Exception {
+        long second = Instant.now().getEpochSecond();
+        eventually("the next slot has begun", () -> Instant.now().getEpochSecond() > second);
+        return start(server, "exec", "--slot=1s", job, "--", "sh", "work.sh", name);
+    }
+
+    private Process waiting(Process call) throws Exception {
+        pollSlowly("the call waits", () -> output(call).contains("; waiting"));
+        return call;
     }
 
     /** One release runs a job. The other one's deployment waits for it, and then excludes the first release. */
