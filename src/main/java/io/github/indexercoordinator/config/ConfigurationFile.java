@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 record ConfigurationFile(Path path, String text) {
     static final Path RELATIVE = Path.of("conf", "coordinator.yaml");
 
+    /** The launcher starts a JVM, which needs the file, for every form that its socket client does not parse. */
+    private static final String SOCKET_FORMS = "; alternatively, members of door.group can use exactly these forms,"
+            + " with durations in whole s, m, h or d, and without -c or COORDINATOR_* variables:"
+            + " \"exec [-q] --slot[=10m] [--wait=1h30m] JOB -- COMMAND\", \"trigger -q [--slot[=10m]] JOB...\" and"
+            + " \"status [JOB...]\"";
+
     /**
      * The file named by the user, else by the environment, else the first that exists among the usual places. The working directory is none
      * of these: whoever can write there would be obeyed by everybody who types a command.
@@ -29,10 +35,10 @@ record ConfigurationFile(Path path, String text) {
             @Nullable Path named, Map<String, String> environment, Path workingDirectory, List<Path> elsewhere)
             throws ConfigurationException {
         if (named != null) {
-            return read(workingDirectory.resolve(named));
+            return read(workingDirectory.resolve(named), SOCKET_FORMS);
         }
         String variable = environment.getOrDefault(Variables.FILE, "");
-        return read(variable.isEmpty() ? search(elsewhere) : workingDirectory.resolve(variable));
+        return read(variable.isEmpty() ? search(elsewhere) : workingDirectory.resolve(variable), SOCKET_FORMS);
     }
 
     /** Unlike the main file, an included one cannot be a pipe: a glob could match one by accident, and block the load. */
@@ -40,7 +46,7 @@ record ConfigurationFile(Path path, String text) {
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw fault(path + ": is not a regular file; change include so that it matches only files");
         }
-        return read(path);
+        return read(path, "");
     }
 
     /** The directory at which relative paths start. */
@@ -54,7 +60,18 @@ record ConfigurationFile(Path path, String text) {
     }
 
     private static Path search(List<Path> places) throws ConfigurationException {
-        return places.stream().filter(Files::exists).findFirst().orElseThrow(() -> nowhere(places));
+        return places.stream()
+                .filter(Files::exists)
+                .findFirst()
+                .or(() -> places.stream()
+                        .filter(ConfigurationFile::isInForbiddenDirectory)
+                        .findFirst())
+                .orElseThrow(() -> nowhere(places));
+    }
+
+    private static boolean isInForbiddenDirectory(Path file) {
+        Path directory = file.resolveSibling("");
+        return Files.isDirectory(directory) && !Files.isExecutable(directory);
     }
 
     private static ConfigurationException nowhere(List<Path> places) {
@@ -62,7 +79,7 @@ record ConfigurationFile(Path path, String text) {
                 + places.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
 
-    private static ConfigurationFile read(Path path) throws ConfigurationException {
+    private static ConfigurationFile read(Path path, String adviceIfDenied) throws ConfigurationException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(Limits.CONFIGURATION_BYTES + 1);
             if (bytes.length > Limits.CONFIGURATION_BYTES) {
@@ -70,7 +87,7 @@ record ConfigurationFile(Path path, String text) {
             }
             return new ConfigurationFile(path, decode(path, bytes));
         } catch (AccessDeniedException e) {
-            throw fault(path + ": " + FileContent.reason(path) + whoCan(path));
+            throw fault(path + ": cannot be read by this user" + whoCan(path) + adviceIfDenied);
         } catch (IOException e) {
             throw fault(path + ": " + FileContent.reason(path));
         }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -75,10 +76,9 @@ class ConfigurationFileTest {
     void whoCanReadItIsNamed() throws Exception {
         assumeFalse(ThisUser.isRoot(), "root can read everything");
         Files.setPosixFilePermissions(write("secret.yaml", ""), Set.of());
-        assertEquals(
-                folder + "/secret.yaml: cannot be read by this user; run this as its owner or group, such as: sudo -u "
-                        + System.getProperty("user.name") + " indexer-coordinator …",
-                fault("secret.yaml"));
+        assertThat(fault("secret.yaml"))
+                .startsWith(folder + "/secret.yaml: cannot be read by this user; run this as its owner or group,"
+                        + " such as: sudo -u " + System.getProperty("user.name") + " indexer-coordinator ...");
     }
 
     @CanIgnoreReturnValue
