@@ -30,8 +30,11 @@ public record CommandChecks(String searchPath, String user) {
         List<Finding> findings = new ArrayList<>();
         for (IndexerSettings job : configuration.indexers().values()) {
             if (configuration.isLockOnly(job) && of(start(job), job.id()).grade() == Finding.Grade.PROBLEM) {
-                findings.add(
-                        Finding.ok("command", job.id() + " has no command; it can only be used as a lock for exec"));
+                findings.add(Finding.ok(
+                        "command",
+                        job.id() + " works as a lock for exec; a trigger would fail on this host, because its"
+                                + " default command " + job.command().get(0) + " cannot be started in "
+                                + job.directory()));
             } else if (job.policy().nodes().matches(configuration.node())) {
                 jobs.add(job);
             }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.doctor.Finding.Grade;
 import java.nio.file.Files;
@@ -83,6 +85,28 @@ final class CommandChecksTest {
         Finding finding = look(ME, "bin/magento");
         assertThat(finding.grade()).isEqualTo(Grade.PROBLEM);
         assertThat(finding.what()).contains("CRLF");
+    }
+
+    @Test
+    void jobWithoutKeysIsALockWhoseTriggerFailsUnlessTheDefaultCommandExists() throws Exception {
+        Path file = Files.writeString(root.resolve("c.yaml"), """
+                redis: { topology: none }
+                http: { port: 0 }
+                door: { socket: door }
+                defaults: { directory: '%s' }
+                indexers: { backup: {} }
+                """.formatted(root));
+        Configuration configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1").load(file);
+        CommandChecks checks = new CommandChecks("/bin", ME);
+
+        assertThat(checks.of(configuration))
+                .containsExactly(Finding.ok(
+                        "command",
+                        "backup works as a lock for exec; a trigger would fail on this host, because its default"
+                                + " command bin/magento cannot be started in " + root));
+
+        program("rwxr-xr-x");
+        assertThat(checks.of(configuration)).singleElement().asString().contains("is executable; used by backup");
     }
 
     private void program(String permissions) throws Exception {
