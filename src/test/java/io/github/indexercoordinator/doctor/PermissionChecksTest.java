@@ -76,6 +76,20 @@ class PermissionChecksTest {
     }
 
     @Test
+    void includedFilesAndTheirDirectoryAreCheckedToo() throws Exception {
+        String main = "{ redis: { topology: none }, http: { port: 0 }, door: { socket: door }, include: jobs.d/* }";
+        Path jobs = Files.createDirectory(folder.resolve("jobs.d"));
+        chmod(jobs, "rwxr-xr-x");
+        chmod(Files.writeString(jobs.resolve("a.yaml"), "indexers: { a: {} }"), "rw-r--r--");
+        chmod(Files.writeString(jobs.resolve("b.yaml"), "indexers: { b: {} }"), "rw-rw-rw-");
+        assertThat(check(main, "rw-r-----")).singleElement().asString().contains("b.yaml is writable by all users");
+
+        chmod(jobs.resolve("b.yaml"), "rw-r--r--");
+        chmod(jobs, "rwxrwxrwx");
+        assertThat(check(main, "rw-r-----")).singleElement().asString().contains(jobs + " is writable by all users");
+    }
+
+    @Test
     void writeAccessIsReportedForAnyGroupButTheOwnersPrivateOne() {
         assertThat(PermissionChecks.otherWriters(0660, "root", "www-data")).contains("members of the group www-data");
         assertThat(PermissionChecks.otherWriters(0640, "root", "www-data")).isEmpty();
