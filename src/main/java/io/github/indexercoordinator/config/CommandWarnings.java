@@ -29,7 +29,7 @@ final class CommandWarnings {
 
     private CommandWarnings() {}
 
-    static List<String> of(List<String> command, List<Integer> successCodes) {
+    static List<String> of(List<String> command, JobPolicy policy) {
         Optional<String> line = ShellLine.in(command);
         List<List<String>> steps = line.map(ShellLine::commands).orElse(List.of(command));
         List<String> warnings = new ArrayList<>();
@@ -40,9 +40,19 @@ final class CommandWarnings {
             warnings.add("flock excludes only processes on one server, and the job can run on any; remove it, and give"
                     + " jobs that shared a lock file the same group" + GUIDE);
         }
-        if (steps.size() > 1 && isGrepFilter(steps.get(steps.size() - 1)) && !successCodes.contains(1)) {
+        if (steps.size() > 1
+                && isGrepFilter(steps.get(steps.size() - 1))
+                && !policy.successCodes().contains(1)) {
             warnings.add("the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
                     + " prints something succeeds; remove grep, or set successCodes: [0, 1]" + GUIDE);
+        }
+        // Any other value shows that the operator has considered the child processes.
+        if (policy.waitForChildren().equals(JobPolicy.DEFAULT.waitForChildren())
+                && line.filter(ShellLine::endsInBackground).isPresent()) {
+            warnings.add(
+                    "the work that & starts in the background is killed " + Durations.show(policy.waitForChildren())
+                            + " after the shell exits; remove the &, add wait after it, or set waitForChildren"
+                            + " to the longest time that the work may take" + GUIDE);
         }
         unusedShellSyntax(command, line).ifPresent(warnings::add);
         if (String.join(" ", command).contains("\\%")) {

@@ -32,7 +32,7 @@ record JobWarnings(Values values, Substitution substitution) {
                                 + " write $${" + name + "} to leave it to the shell");
             }
         }
-        CommandWarnings.of(job.command(), job.policy().successCodes()).forEach(warning -> values.warn(path, warning));
+        CommandWarnings.of(job.command(), job.policy()).forEach(warning -> values.warn(path, warning));
     }
 
     private static boolean assigns(String line, String name) {

@@ -15,6 +15,8 @@ final class ShellLine {
                     + "(?<word>(?:'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`|\\$\\([^)]*+\\)|\\\\.|[^\\s;&|()<>'\"`\\\\])++)"
                     + "|(?<separator>[;&|()\\n])",
             Pattern.DOTALL);
+    private static final Pattern BACKGROUND = Pattern.compile("(?<![&|<>])&(?![&>])");
+    private static final Pattern RETURNS_AT_ONCE = Pattern.compile("disown|echo|exit|true|:|done|fi|esac|}");
 
     private ShellLine() {}
 
@@ -28,6 +30,21 @@ final class ShellLine {
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether the shell exits right after it has started a command with {@code &}. */
+    static boolean endsInBackground(String line) {
+        Matcher background = BACKGROUND.matcher(line).useTransparentBounds(true);
+        int rest = -1;
+        for (Matcher token = TOKEN.matcher(line); token.find(); ) {
+            if (background.region(token.start(), token.end()).matches()) {
+                rest = token.end();
+            }
+        }
+        return rest >= 0
+                && commands(line.substring(rest)).stream()
+                        .map(words -> words.get(0))
+                        .allMatch(RETURNS_AT_ONCE.asMatchPredicate());
     }
 
     /** The words of each command, without quotes, comments and redirections. */

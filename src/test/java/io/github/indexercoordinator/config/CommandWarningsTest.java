@@ -29,6 +29,13 @@ final class CommandWarningsTest {
         [sh, -c, 'job 2>&1 | grep -v "a | b" >> var/log']                    => successCodes: [0, 1]
         [bash, -o, pipefail, -c, 'job|/bin/egrep x;']                        => successCodes: [0, 1]
         [sh, -c, 'job | LC_ALL=C grep -v noise']                             => successCodes: [0, 1]
+        [sh, -c, 'job &']                                                    => set waitForChildren
+        [bash, -lc, 'cd /srv && nohup job >/dev/null 2>&1& # detach']        => set waitForChildren
+        [sh, -c, "a & wait; b &\\n"]                                          => set waitForChildren
+        [sh, -c, '(job &) >/dev/null']                                       => set waitForChildren
+        [bash, -c, 'job & disown']                                           => set waitForChildren
+        [sh, -c, 'job & echo $! > pid; exit 0']                              => set waitForChildren
+        [sh, -c, 'for i in 1 2; do job $i & done']                           => set waitForChildren
         [job, ">>/var/log/$USER.log"]                                        => is passed as
         [/usr/bin/flock, -n, /tmp/a.lock, job]                               => the same group
         [flock, /tmp/a.lock, sh, -c, job]                                    => the same group
@@ -75,6 +82,21 @@ final class CommandWarningsTest {
                 "[ssh, host, ls, '$HOME/*.log']",
                 "['/opt/my app/job']",
                 "[sh, -c, '']",
+                "[sh, -c, 'job &'], waitForChildren: 2h",
+                "[sh, -c, 'job &'], waitForChildren: 0s",
+                "[sh, -c, 'a && b']",
+                "[sh, -c, 'a && exit 0']",
+                "[sh, -c, 'job 2>&1']",
+                "[sh, -c, 'job >&2 <&-']",
+                "[bash, -c, 'job &>log']",
+                "[bash, -c, 'job &>> log']",
+                "[bash, -c, 'job &> >(logger)']",
+                "[bash, -c, 'job |& logger']",
+                "[sh, -c, 'echo \"a &\" ''b &'' c\\& # &']",
+                "[sh, -c, 'a & b & wait']",
+                "[sh, -c, 'a & wait $!; exit']",
+                "[sh, -c, 'for i in 1 2; do job $i & done; wait']",
+                "[sh, -c, 'tunnel & job; kill $!']",
             })
     void similarCommandIsNoWarning(String command) {
         assertThat(warningsOf("command: " + command)).isEmpty();
