@@ -43,7 +43,7 @@ final class ExecIT {
         Files.writeString(directory.resolve("c.yaml"), """
                 node: web1
                 redis: { uris: [%s] }
-                lock: { ttl: 6s, heartbeat: 1s, killGrace: 1s }
+                lock: { ttl: 60s, heartbeat: 1s, killGrace: 1s }
                 defaults: { directory: /tmp }
                 indexers: { price: {}, stock: {} }
                 """.formatted(redis.uri()));

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -61,6 +62,7 @@ class GuardLossIT {
     }
 
     @Test
+    @Tag("quiet") // The command must start within its short lease.
     void stoppedGuardIsReplacedAtTheLeasesEnd() throws Exception {
         GuardTerm term = GuardedShell.in(Duration.ofSeconds(1), Duration.ofMillis(1500));
         GuardedShell shell = new GuardedShell().term(term).sh("sleep 600 & setsid sleep 600");
@@ -118,6 +120,7 @@ class GuardLossIT {
     }
 
     @Test
+    @Tag("quiet") // The command must start within its short lease.
     void runThatCannotBeEndedIsNotSaidToHaveEnded(@TempDir Path proc) throws Exception {
         GuardedShell shell = new GuardedShell(
                 new GuardLauncher(GuardTools.find(), new RunCgroups(Optional.empty()), proc, GuardedShell.CLOCK));
