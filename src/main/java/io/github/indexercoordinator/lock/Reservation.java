@@ -59,11 +59,14 @@ public final class Reservation {
     public static List<String> yieldedToBy(IndexerSettings job) {
         List<String> names = new ArrayList<>(List.of(Deployment.LOCK, FLEET));
         names.addAll(groupNames(job));
-        // A run with group: all holds only the groups that existed when it started, but always this one.
-        if (!job.groups().isEmpty() && !job.groups().contains("all")) {
-            names.add(IndexerSettings.lockName("all"));
-        }
+        groupYieldedToBy(job).map(IndexerSettings::lockName).ifPresent(names::add);
         return names;
+    }
+
+    /** A run with {@code group: all} holds only the groups that existed when it started, but always this one. */
+    public static Optional<String> groupYieldedToBy(IndexerSettings job) {
+        return Optional.of("all")
+                .filter(all -> !job.groups().isEmpty() && !job.groups().contains(all));
     }
 
     private static List<String> groupNames(IndexerSettings job) {

@@ -37,7 +37,7 @@ public record Blockers(FleetSnapshot fleet) {
     }
 
     private Optional<String> groupHolder(JobStatus job) {
-        return job.settings().groups().stream()
+        return Stream.concat(job.settings().groups().stream(), Reservation.groupYieldedToBy(job.settings()).stream())
                 .flatMap(
                         group -> holderOf(IndexerSettings.lockName(group))
                                 .map(holder -> describe(holder) + " (group " + group + ")")

@@ -173,4 +173,16 @@ final class LostWorkTest {
         assertThat(shop.problems()).containsExactly("overdue a");
         assertThat(shop.messages()).containsExactly("opened overdue a");
     }
+
+    @Test
+    void takeoverThatWaitsForAnExecOfGroupAllIsReported() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { group: all }, b: {} }");
+        fleet.trigger("web2", "b", "t1");
+        fleet.kill("web2");
+        shop.exec("group.all");
+        fleet.advanceSeconds(3700);
+
+        assertThat(shop.problems()).contains("blocked b");
+        assertThat(shop.summaries()).anyMatch(summary -> summary.endsWith("(group all)"));
+    }
 }
