@@ -167,10 +167,7 @@ public record Ledger(
         }
         long knownEnd = Math.max(RunStats.of(known).endedAt(), known.endOfArchivedRun());
         boolean succeeded = run.countsAsResult() && run.outcome().equals(RunOutcome.SUCCEEDED.label());
-        // If the last run is a repeat, the archived run was interrupted, which is no evidence of a success.
-        boolean onlyInterrupted =
-                !run.previousRun().isEmpty() && RunStats.of(this).succeededAt() <= knownEnd;
-        return !succeeded && (endOfArchivedRun() <= knownEnd || onlyInterrupted);
+        return !succeeded && RunStats.of(this).completedAt() <= knownEnd;
     }
 
     private long endOfArchivedRun() {

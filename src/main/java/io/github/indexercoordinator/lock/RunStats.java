@@ -15,13 +15,19 @@ import java.util.stream.Stream;
  *
  * @param startedAt when the last run that {@linkplain RunInfo#countsAsResult counts} started
  * @param endedAt when that run ended
+ * @param completedAt when a run that counts last succeeded or failed, unlike one that was cut short
  * @param succeededAt when a job run last succeeded
  * @param durations of the last successful job runs, the newest first; those of {@code exec} until there is one
  * @param failures the nodes whose last run of this job failed, the newest first
  */
 public record RunStats(
-        long startedAt, long endedAt, long succeededAt, List<Duration> durations, List<NodeFailure> failures) {
-    public static final RunStats NONE = new RunStats(0, 0, 0, List.of(), List.of());
+        long startedAt,
+        long endedAt,
+        long completedAt,
+        long succeededAt,
+        List<Duration> durations,
+        List<NodeFailure> failures) {
+    public static final RunStats NONE = new RunStats(0, 0, 0, 0, List.of(), List.of());
 
     private static final LedgerField<RunStats> FIELD = new LedgerField<>("runs", RunStats::toJson, RunStats::fromJson);
     private static final int MAX_DURATIONS = 9;
@@ -76,7 +82,7 @@ public record RunStats(
         return switch (run.outcome()) {
             case "succeeded" -> afterSuccess(run);
             case "failed", "timed-out" -> afterFailure(run);
-            default -> new RunStats(run.startedAt(), run.endedAt(), succeededAt, durations, failures);
+            default -> new RunStats(run.startedAt(), run.endedAt(), completedAt, succeededAt, durations, failures);
         };
     }
 
@@ -88,13 +94,14 @@ public record RunStats(
                 .toList();
         boolean byExec = run.kind() != RunKind.JOB;
         if (byExec && succeededAt > 0) { // An exec may run any command, so the job's own runs are the better measure.
-            return new RunStats(run.startedAt(), run.endedAt(), succeededAt, durations, remaining);
+            return new RunStats(run.startedAt(), run.endedAt(), run.endedAt(), succeededAt, durations, remaining);
         }
         Duration took = Duration.ofMillis(Math.max(0, run.endedAt() - run.startedAt()));
         Stream<Duration> earlier = byExec || succeededAt > 0 ? durations.stream() : Stream.empty();
         List<Duration> recent =
                 Stream.concat(Stream.of(took), earlier).limit(MAX_DURATIONS).toList();
-        return new RunStats(run.startedAt(), run.endedAt(), byExec ? 0 : run.endedAt(), recent, remaining);
+        return new RunStats(
+                run.startedAt(), run.endedAt(), run.endedAt(), byExec ? 0 : run.endedAt(), recent, remaining);
     }
 
     private RunStats afterFailure(RunInfo run) {
@@ -116,7 +123,7 @@ public record RunStats(
                 failures.stream().filter(other -> !other.node().equals(run.node()));
         List<NodeFailure> all =
                 Stream.concat(Stream.of(failure), others).limit(MAX_NODES).toList();
-        return new RunStats(run.startedAt(), run.endedAt(), succeededAt, durations, all);
+        return new RunStats(run.startedAt(), run.endedAt(), run.endedAt(), succeededAt, durations, all);
     }
 
     /** The failures on a node since the job last succeeded there. */
@@ -143,6 +150,7 @@ public record RunStats(
         return new JsonObject()
                 .put("startedAt", startedAt)
                 .put("endedAt", endedAt)
+                .put("completedAt", completedAt)
                 .put("succeededAt", succeededAt)
                 .put(
                         "durations",
@@ -154,6 +162,7 @@ public record RunStats(
         return new RunStats(
                 json.getLong("startedAt"),
                 json.getLong("endedAt"),
+                json.getLong("completedAt", json.getLong("endedAt")),
                 json.getLong("succeededAt"),
                 json.getJsonArray("durations").stream()
                         .map(millis -> Duration.ofMillis(((Number) millis).longValue()))

@@ -37,6 +37,14 @@ final class LostFailureTest {
     }
 
     @Test
+    void revokedRunDoesNotEndIt() {
+        Ledger known = ended(started(Ledger.NONE, 1), "failed", 2);
+        Ledger stored = started(started(Ledger.NONE, 3).revoked("ops", 4000), 5);
+
+        assertThat(failures(stored.completedBy(known))).isEqualTo(failures(known));
+    }
+
+    @Test
     void runAfterAnOlderSnapshotKeepsTheNewestFailure() {
         Ledger snapshot = ended(started(Ledger.NONE, 1), "failed", 2);
         Ledger known = ended(started(snapshot, 3), "failed", 4);
