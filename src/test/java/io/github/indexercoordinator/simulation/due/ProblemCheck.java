@@ -40,8 +40,8 @@ final class ProblemCheck {
 
     private final Set<Sighting> everShown = new HashSet<>();
     private final Map<Problem.Key, Long> firstShown = new HashMap<>();
-    /** The jobs whose newest {@code missed-run} problem came from a store outage, and not from a pause. */
-    private final Set<String> missedInOutage = new HashSet<>();
+    /** The {@code missed-run} problems that a node last showed because of a store outage, and not of a pause. */
+    private final Set<Sighting> missedInOutage = new HashSet<>();
 
     /** The runs that an {@code interrupted} problem has named. */
     private final Set<String> namedRuns = new HashSet<>();
@@ -86,9 +86,9 @@ final class ProblemCheck {
         Map<Problem.Key, Long> before = shown.computeIfAbsent(node, first -> new LinkedHashMap<>());
         for (Problem problem : report.problems()) {
             if (problem.kind().equals("missed-run") && problem.summary().contains("stores were down")) {
-                missedInOutage.add(problem.subject());
+                missedInOutage.add(new Sighting(node, problem.key()));
             } else if (problem.kind().equals("missed-run")) {
-                missedInOutage.remove(problem.subject());
+                missedInOutage.remove(new Sighting(node, problem.key()));
             }
             if (problem.kind().equals("interrupted")) {
                 namedRuns.add(problem.notes().runId());
@@ -106,7 +106,7 @@ final class ProblemCheck {
                 world.tell("VANISHED on %s: %s", node.name, key);
                 long since = requireNonNull(before.remove(key));
                 if (!isReplaced(key, report)) {
-                    checkRecovery(key, since, "vanished");
+                    checkRecovery(node, key, since, "vanished");
                 }
                 if (!notified.containsKey(key)) {
                     firstShown.remove(key);
@@ -147,7 +147,7 @@ final class ProblemCheck {
             if (unseen && facts.lostDataSince(0) && !hasEvidence(key, since)) {
                 facts.exception("resolved by a node that had never seen the problem, after a data loss", key);
             } else {
-                checkRecovery(key, since, "was sent as resolved");
+                checkRecovery(sender, key, since, "was sent as resolved");
             }
         }
     }
@@ -177,13 +177,11 @@ final class ProblemCheck {
                         >= MOST_INTERRUPTIONS;
     }
 
-    private void checkRecovery(Problem.Key key, long since, String how) {
+    private void checkRecovery(Host node, Problem.Key key, long since, String how) {
         if (hasEvidence(key, since)) {
             return;
         }
-        if (key.kind().equals("missed-run")
-                && missedInOutage.contains(key.subject())
-                && facts.heartbeatLostSince(since)) {
+        if (missedInOutage.contains(new Sighting(node, key)) && facts.heartbeatLostSince(since)) {
             facts.exception("missed-run of an outage vanished with the heartbeat that reported it", key.subject());
         } else if (facts.lostDataSince(0) && wasFalseAlarm(key)) {
             facts.exception(key.kind() + " raised in error after a data loss, and withdrawn", key.subject());
