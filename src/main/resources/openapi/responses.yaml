@@ -111,6 +111,8 @@ History:
   required: [complete, events]
   properties:
     complete: { type: boolean, description: "False if events may be missing, for example while Redis is down." }
+    completeSince: { type: string, format: date-time, description: "In an incomplete answer, the time from which nothing is missing, if there is one." }
+    partial: { type: string, description: "Why the answer is incomplete, and what to do." }
     events: { type: array, items: { $ref: "#/components/schemas/Event" } }
     next: { type: string, description: Pass as `until` to read the next page. }
 

@@ -114,6 +114,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             if (found.isPresent()) {
                 if (id == null && !follow) {
                     noteNewerExec(records);
+noteGapAfter(found.get(), records);
                 }
                 return showRun(vertx, history, found.get(), records.state(found.get()));
             }
@@ -148,7 +149,17 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                         + ", is an exec, whose output is not captured. Showing an earlier run."));
     }
 
-    private static boolean active(State state) {
+    /** After a data loss, the newest run that is known here need not be the job's newest. */
+    private void noteGapAfter(RecordedRun newest, RunRecords records) {
+        History.Page page = records.page();
+        if (page.outage().isEmpty()
+                && records.state(newest) != State.RUNNING
+                && !page.completeFrom(newest.latest().event().at())) {
+            page.warning(EventText::time).ifPresent(warning -> note("There may be a newer run. " + warning));
+        }
+    }
+
+private static boolean active(State state) {
         return state == State.RUNNING || state == State.UNKNOWN;
     }
 
@@ -239,9 +250,12 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                         .filter(status -> status.ledger().fence() == 0)
                         .isPresent();
         note("No run of " + job + " found" + (neverRan ? "." : " in the available history.")
-                + (records.runs().isEmpty()
-                        ? " A run that the stores have lost is still listed on the server that ran it."
-                        : " The output of exec and of socket locks is not captured."));
+                + (records.runs().isEmpty() ? "" : " The output of exec and of socket locks is not captured."));
+        // An outage was reported already. Even a complete history reaches back only as far as history.keep.
+        note(records.page()
+                .warning(EventText::time)
+                .filter(warning -> records.page().outage().isEmpty())
+                .orElse(History.OTHER_DISKS));
         return Future.succeededFuture(neverRan && !full ? ExitCode.DONE : ExitCode.UNAVAILABLE);
     }
 

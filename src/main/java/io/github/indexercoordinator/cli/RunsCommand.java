@@ -98,18 +98,12 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
     }
 
     private void noteOmissions(History.Page page, Duration keep) {
-        page.outage().map(History.Outage::warning).ifPresent(this::note);
+        page.warning(EventText::time).ifPresent(this::note);
         if (page.next().isPresent()) {
             note("The list is incomplete: older runs are omitted"
                     + (failed ? "." : " after " + Limits.HISTORY_EVENTS + " events."));
-        } else if (page.outage().isEmpty() && !page.complete()) {
-            note(page.completeSince()
-                    .map(start -> "The list may be incomplete before "
-                            + EventText.SECOND.format(start.atZone(ZoneId.systemDefault()))
-                            + (since.compareTo(keep) > 0
-                                    ? ": history.keep removes runs older than " + TimeText.of(keep) + "."
-                                    : ": Redis no longer has the older runs of all nodes."))
-                    .orElse("The list may be incomplete: most Redis servers are unreachable."));
+        } else if (page.outage().isEmpty() && !page.complete() && since.compareTo(keep) > 0) {
+            note("history.keep removes runs older than " + TimeText.of(keep) + " from Redis.");
         }
     }
 
@@ -136,7 +130,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
         TextTable table = new TextTable(coloured());
         table.head("STARTED", "JOB", "NODE", "TOOK", "RUN", "RESULT");
         runs.forEach(run -> table.row(
-                Cell.plain(EventText.SECOND.format(run.startedAt().atZone(ZoneId.systemDefault()))),
+                Cell.plain(EventText.time(run.startedAt())),
                 Cell.plain(run.kind() == RunKind.DEPLOYMENT ? "(all)" : run.job()),
                 Cell.plain(run.node()),
                 Cell.plain(run.end().map(end -> TimeText.fine(end.duration())).orElse("-")),

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.history;
 
+import java.util.function.Function;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventReader;
@@ -19,7 +20,11 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface History {
-    /** The newest events that match. */
+    /** What a user can do about runs that an answer may lack. */
+    String OTHER_DISKS = "Missing runs may be on other nodes' disks: use \"indexer-coordinator runs\" on each server,"
+            + " as the node's user.";
+
+/** The newest events that match. */
     Future<Page> read(Query query);
 
     /** The last lines of a run's output, after this many lines. Fails with {@link MissingOutput} if there are none. */
@@ -163,10 +168,28 @@ public interface History {
 
         /** Whether the source has every event of the requested period. Some of them may be on later pages. */
         public boolean complete() {
-            return completeSince.filter(start -> !start.isAfter(since)).isPresent();
+            return completeFrom(since);
         }
 
-        /** The events of known types, newest first. */
+        /** Whether no event is missing from this time on. */
+        public boolean completeFrom(Instant time) {
+            return completeSince.filter(start -> !start.isAfter(time)).isPresent();
+        }
+
+        /** Tells the user why events may be missing, and what to do. Empty if the page is complete. */
+        public Optional<String> warning(Function<Instant, String> timeText) {
+            if (complete()) {
+                return Optional.empty();
+            }
+            String reason = outage.map(Outage::warning)
+                    .or(() -> completeSince.map(start -> "The history is complete only since " + timeText.apply(start)
+                            + "; it may be incomplete before that, because Redis is new, has restarted, or has"
+                            + " trimmed or lost events"))
+                    .orElse("The history may be incomplete: most Redis servers are unreachable");
+            return Optional.of(reason + ". " + OTHER_DISKS);
+        }
+
+/** The events of known types, newest first. */
         public List<PublishedEvent> published() {
             return events.stream()
                     .flatMap(event -> EventReader.read(event.json()).stream())

@@ -19,16 +19,14 @@ final class PageMerger {
     private PageMerger() {}
 
     /**
-     * Merges the pages of Redis servers that each receive every event. A server that restarted empty calls itself
-     * complete, so the result needs a majority, and is only as complete as the least complete answer.
+     * Merges the pages of Redis servers that each receive every event. An event may have reached only a majority of
+     * them, so the result is complete since the time from which a majority is.
      */
     static History.Page ofReplicas(History.Query query, List<History.Page> pages, int servers) {
-        boolean trusted = pages.size() > servers / 2
-                && pages.stream().allMatch(page -> page.completeSince().isPresent());
+        
         Optional<Instant> completeSince = pages.stream()
                 .flatMap(page -> page.completeSince().stream())
-                .max(Comparator.naturalOrder())
-                .filter(latest -> trusted);
+                .sorted().skip(servers / 2).findFirst();
         return merge(query, pages, completeSince);
     }
 

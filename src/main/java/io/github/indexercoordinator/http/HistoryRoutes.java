@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.LiveEvent;
@@ -44,7 +45,11 @@ public final class HistoryRoutes implements HttpRoutes {
         JsonObject json = new JsonObject()
                 .put("complete", page.complete())
                 .put("events", TokenRule.visible(request, page.events().stream().map(LiveEvent::json)));
-        page.next().ifPresent(place -> json.put("next", place.toString()));
+        page.warning(EventJson::timestamp).ifPresent(warning -> {
+            json.put("partial", warning);
+            page.completeSince().ifPresent(start -> json.put("completeSince", EventJson.timestamp(start)));
+        });
+page.next().ifPresent(place -> json.put("next", place.toString()));
         return json;
     }
 

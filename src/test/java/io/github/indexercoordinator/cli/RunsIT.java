@@ -66,15 +66,73 @@ final class RunsIT extends OneRedis {
 
     @Test
     void historyThatWasNotReadToItsEndIsCalledIncomplete() throws Exception {
+        hideUptime();
+run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
         assertThat(site.type("runs price").err()).isEmpty();
         site.probe.tell(
                 "eval",
-                "for i = 1, 50001 do redis.call('xadd', 'indexer:history', '*', 'event', '{}') end return 1",
+                "for i = 1, 51001 do redis.call('xadd', 'indexer:history', '*', 'event', '{}') end return 1",
                 "0");
         assertThat(site.type("runs price").err()).contains("incomplete");
     }
 
-    private void lost(String id, String cause, Instant at) throws Exception {
+    @Test
+    void afterDataLossRunsAndLogsPointToOtherDisks() throws Exception {
+        hideUptime();
+run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
+        site.probe.tell("flushall");
+
+        for (String command : List.of("runs", "runs --failed", "logs price", "logs price --full")) {
+            assertThat(site.type(command).err())
+                    .as(command)
+                    .contains("complete only since 20", "other nodes' disks", "on each server");
+        }
+    }
+
+    @Test
+    void logsWarnsThatASnapshotMayLackANewerRun() throws Exception {
+        output("aaaa", "the first\n");
+        run("aaaa", Instant.now().minus(Duration.ofHours(1)), "failed", "");
+
+        Spoken logs = site.type("logs price");
+
+        assertThat(logs.out()).isEqualTo("the first\n");
+        assertThat(logs.err()).contains("may be a newer run", "other nodes' disks");
+        hideUptime();
+        assertThat(site.type("logs price").err()).doesNotContain("newer");
+    }
+
+    @Test
+    void aRunThatNoNodeKnowsMayHaveBeenDeletedByRetention() {
+        Spoken logs = site.type("logs price --run=0h3kq9c1m2t7v5ab");
+
+        assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
+        assertThat(logs.err()).contains("output.keep", "output.maxSize");
+    }
+
+    @Test
+    void aFailedExecIsListedWithItsExitCode() throws Exception {
+        Instant at = Instant.now().minusSeconds(60);
+        for (String source : List.of("exec", "http")) {
+            at = at.plusSeconds(1);
+            append(
+                    "indexer:history",
+                    event("released", at)
+                            .put("runId", "by-" + source)
+                            .put("source", source)
+                            .put("outcome", "failed")
+                            .put("exitCode", 3));
+        }
+
+        assertThat(done("runs")).contains("by-exec  exec failed: exit code 3\n", "by-http  failed: exit code 3\n");
+    }
+
+/** Entries that are older than the server otherwise look as if they came from a snapshot. */
+    private void hideUptime() throws Exception {
+        site.redis.ask("ACL", "SETUSER", "default", "-info");
+    }
+
+private void lost(String id, String cause, Instant at) throws Exception {
         append("indexer:history", event("lock-lost", at).put("runId", id).put("cause", cause));
         append(
                 "indexer:history",

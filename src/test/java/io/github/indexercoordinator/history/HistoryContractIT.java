@@ -93,6 +93,8 @@ final class HistoryContractIT {
     @BeforeAll
     void fill(@TempDir Path folder) throws Exception {
         redis.start();
+// The entries are older than the server, which would otherwise count as restarted.
+redis.ask("ACL", "SETUSER", "default", "-info");
         RedisAddress address = RedisAddress.of(redis.uri(), Duration.ofSeconds(20), "history");
         RedisLink link = new RedisLink(vertx, address, new Random(1), LinkListener.NONE);
         RecentEvents recent = new RecentEvents(SampleRun.JSON, () -> now);
@@ -268,7 +270,7 @@ final class HistoryContractIT {
     @ParameterizedTest
     @EnumSource(Source.class)
     void onlyAHistoryOfAllNodesIsComplete(Source source) {
-        History.Page page = answer(history(source).read(query(Optional.of("price"), START, 10)));
+        History.Page page = answer(history(source).read(query(Optional.of("price"), START.plusMillis(1), 10)));
 
         assertThat(page.complete())
                 .isEqualTo(Set.of(Source.REDIS, Source.NODE_API, Source.FLEET).contains(source));

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -100,7 +101,9 @@ class HistoryRoutesTest {
 
         JsonArray runs =
                 new JsonArray().add(JSON.write(SampleEvents.released())).add(JSON.write(SampleEvents.won()));
-        assertEquals(new JsonObject().put("complete", false).put("events", runs), get("/api/history?indexer=price"));
+        JsonObject answer = get("/api/history?indexer=price");
+        assertThat((String) answer.remove("partial")).contains("redis is silent", "other nodes' disks");
+        assertEquals(new JsonObject().put("complete", false).put("events", runs), answer);
         assertEquals(3, get("/api/history?skips=true").getJsonArray("events").size());
         JsonObject newest = get("/api/history?limit=1");
         assertEquals(1, newest.getJsonArray("events").size());
@@ -111,7 +114,19 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void aRunsOutputIsPlainText() throws IOException {
+    void anIncompleteAnswerSaysSinceWhenItIsComplete() throws IOException {
+        Instant loss = Instant.parse("2026-11-30T03:10:00Z");
+        node.history = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.of(loss)));
+
+        JsonObject answer = get("/api/history?since=24h");
+
+        assertThat(answer.getBoolean("complete")).isFalse();
+        assertThat(answer.getInstant("completeSince")).isEqualTo(loss);
+        assertThat(answer.getString("partial")).contains("other nodes' disks");
+    }
+
+    @Test
+void aRunsOutputIsPlainText() throws IOException {
         node.outputs.begin("0123456789abcdef").accept("Rebuilt in 00:00:03");
 
         RawHttp.Answer answer = output("Authorization: Bearer " + TestNode.TOKEN);

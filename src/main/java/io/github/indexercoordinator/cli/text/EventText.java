@@ -165,7 +165,12 @@ public final class EventText {
         }
     }
 
-    /** A text for people with the times in it as this host has them. */
+    /** A time in this host's zone, with its offset. */
+    public static String time(Instant moment) {
+        return SECOND.format(moment.atZone(ZoneId.systemDefault()));
+    }
+
+/** A text for people with the times in it as this host has them. */
     static String local(String text) {
         return TIME.matcher(text).replaceAll(time -> at(new JsonObject().put("at", time.group()), SECOND));
     }

@@ -231,7 +231,7 @@ final class TriggerWait {
                     Collections.reverse(events);
                     for (PublishedEvent published : events) {
                         ObservedRun.of(published.event()).ifPresent(past -> {
-                            if (page.complete() && !skipped) {
+                            if (page.completeFrom(published.event().at()) && !skipped) {
                                 // The history reaches back to before the trigger, so the next job run in it is the
                                 // answer.
                                 state.wanted()

@@ -49,7 +49,8 @@ public record RedisHistory(
         Function<Request, Future<@Nullable Response>> redis, EventNames names, Configuration.HistorySettings retention)
         implements History {
     private static final RedisScript READ = RedisScript.ofResource("/lua/history.lua");
-    private static final int PIECE = 500;
+    private static final RedisScript START = RedisScript.ofResource("/lua/history-start.lua");
+private static final int PIECE = 500;
     /** Covers a stream of the default length, which Redis trims only approximately. */
     private static final int MOST_PIECES = 102;
     /** JSON escapes this character, so Redis only counts the entries. */
@@ -77,9 +78,34 @@ public record RedisHistory(
         List<Future<Instant>> walks = streams.stream()
                 .map(stream -> new Walk(stream, query.since(), needle, collector(query, events)).from(newest))
                 .toList();
-        return Future.all(walks)
-                .map(done -> Page.of(
-                        query, events, walks.stream().map(Future::result).max(Comparator.naturalOrder())));
+        return Future.all(walks).compose(done -> {
+            Instant untrimmed = Collections.max(walks.stream().map(Future::result).toList());
+            Instant needed = neededSince(Page.of(query, events, Optional.empty()));
+            // The other streams are often empty, so only the first one can show that data was lost.
+            return keptSince(streams.get(0), needed)
+                    .map(kept -> kept.isAfter(needed) && kept.isAfter(untrimmed) ? kept : untrimmed)
+                    .map(start -> Page.of(query, events, Optional.of(start)));
+        });
+    }
+
+    /** A query without a start asks only for one page of the newest events, within {@code history.keep}. */
+    private Instant neededSince(Page page) {
+        if (page.since().isAfter(Instant.EPOCH)) {
+            return page.since();
+        }
+        return page.next()
+                .map(last -> Instant.ofEpochMilli(last.millis()))
+                .orElseGet(() -> Instant.now().minus(retention.keep()));
+    }
+
+    /** The given time, or a later one if the server may have lost data since. */
+    private Future<Instant> keptSince(String stream, Instant needed) {
+        Request request = Request.cmd(Command.EVAL)
+                .arg(START.text())
+                .arg(1)
+                .arg(stream)
+                .arg(Math.max(0, needed.toEpochMilli()));
+        return redis.apply(request).map(reply -> Instant.ofEpochMilli(Objects.requireNonNull(reply).toLong()));
     }
 
     /** Wants one event more than the limit, which shows that there are older ones. A run's start is its first event. */

@@ -51,6 +51,8 @@ class RedisHistoryIT {
     void start() throws Exception {
         server.start();
         redis = new RedisProbe(vertx, server.uri());
+// The entries are older than the server, which would otherwise count as restarted.
+server.ask("ACL", "SETUSER", "default", "-info", "-xrange");
         RedisLink link = new RedisLink(
                 vertx,
                 RedisAddress.of(server.uri(), Duration.ofSeconds(5), "history"),
@@ -111,7 +113,42 @@ class RedisHistoryIT {
                 .isTrue();
     }
 
-    private History.Page page(Optional<EventId> before, int limit) {
+    @Test
+    void anEmptiedServerIsCompleteOnlySinceItsFirstEntry() throws Exception {
+        History.Query query = new History.Query(Optional.empty(), Instant.ofEpochMilli(500), 1, true);
+        assertThat(answer(history.read(query)).complete()).isFalse();
+
+        append(NAMES.stream(), "1000-7", "price", "lock-won");
+        append(NAMES.stream(), "2000-0", "price", "released");
+
+        History.Page first = answer(history.read(query));
+        assertThat(first.completeSince()).contains(Instant.ofEpochMilli(1001));
+        assertThat(answer(history.read(query.olderThan(first.next().orElseThrow()))).completeSince())
+                .contains(Instant.ofEpochMilli(1001));
+        assertThat(answer(history.read(new History.Query(Optional.empty(), Instant.ofEpochMilli(1001), 9, true)))
+                        .complete())
+                .isTrue();
+    }
+
+    @Test
+    void aQueryWithoutAStartIsCompleteIfItsPageIsFull() throws Exception {
+        append(NAMES.stream(), "1000-0", "price", "lock-won");
+        append(NAMES.stream(), "2000-0", "price", "released");
+
+        assertThat(page(Optional.empty(), 1).complete()).isTrue();
+        assertThat(page(Optional.empty(), 9).complete()).isFalse();
+    }
+
+    @Test
+    void entriesFromBeforeARestartProveNothing() throws Exception {
+        append(NAMES.stream(), "1000-0", "price", "lock-won");
+        server.ask("ACL", "SETUSER", "default", "+info");
+
+        assertThat(page(Optional.empty(), 9).completeSince().orElseThrow())
+                .isAfter(Instant.now().minus(Duration.ofHours(1)));
+    }
+
+private History.Page page(Optional<EventId> before, int limit) {
         return answer(history.read(new History.Query(Optional.empty(), Instant.EPOCH, before, limit, true)));
     }
 
@@ -179,7 +216,7 @@ class RedisHistoryIT {
 
     private List<String> events(Optional<String> indexer, long since, int limit, boolean skips) {
         History.Page page = answer(history.read(new History.Query(indexer, Instant.ofEpochMilli(since), limit, skips)));
-        assertTrue(page.complete());
+        
         return names(page);
     }
 }
