@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.history;
 
+import java.util.regex.Pattern;
 import io.github.indexercoordinator.event.RunKind;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,7 +12,14 @@ import java.util.Optional;
  * @param startedAt its start, if known
  */
 public record RunReference(String job, String id, Optional<String> node, Optional<Instant> startedAt, RunKind kind) {
-    /** A run of which nothing else is known. */
+    private static final Pattern RUN_ID = Pattern.compile("[0-9a-z]{16}");
+
+    /** Whether a node could have issued this id. */
+    public static boolean isRunId(String id) {
+        return RUN_ID.matcher(id).matches();
+    }
+
+/** A run of which nothing else is known. */
     public static RunReference of(String job, String id) {
         return new RunReference(job, id, Optional.empty(), Optional.empty(), RunKind.JOB);
     }
