@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.NodeTarget;
@@ -155,8 +156,16 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
     }
 
     private static Cell ended(RecordedRun run, Released end) {
-        String why = run.lossCause().orElseGet(() -> EventText.reason(end));
-        String text = EventText.outcome(end) + (why.isEmpty() ? "" : ": " + why) + EventText.remarks(end);
+        String why = run.lossCause().orElseGet(() -> reason(end));
+        String text = (run.kind() == RunKind.EXEC ? "exec " : "") + EventText.outcome(end) + (why.isEmpty() ? "" : ": " + why) + EventText.remarks(end);
         return end.succeeded() ? Cell.plain(text) : new Cell(text, Style.fg_red);
+    }
+
+    /** The exit code is the only reason that a run without output has, such as an exec. */
+    private static String reason(Released end) {
+        String reason = EventText.reason(end);
+        return reason.isEmpty() && end.outcome().equals(RunOutcome.FAILED.label())
+                ? end.exitCode().map(code -> "exit code " + code).orElse("")
+                : reason;
     }
 }
