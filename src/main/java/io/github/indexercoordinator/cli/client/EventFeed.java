@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli.client;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.event.redis.EventNames;
+import io.github.indexercoordinator.event.redis.RedisEvents;
 import io.github.indexercoordinator.link.LinkFailure;
 import io.github.indexercoordinator.link.RedisServer;
 import io.github.indexercoordinator.link.RedisSubscription;
@@ -13,7 +14,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.security.SecureRandom;
 import java.util.List;
@@ -82,15 +82,8 @@ public final class EventFeed implements RedisSubscription.Listener {
 
     @Override
     public void message(String channel, Buffer payload) {
-        JsonObject event;
-        try {
-            event = new JsonObject(payload);
-        } catch (DecodeException | ClassCastException noEvent) {
-            return;
-        }
-        if (event.containsKey("event")) { // nodes are also asked for outputs there
-            events.accept(event);
-        }
+        // These channels also carry requests for output.
+        RedisEvents.parse(payload).filter(json -> json.containsKey("event")).ifPresent(events);
     }
 
     @Override

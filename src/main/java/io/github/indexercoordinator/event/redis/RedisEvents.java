@@ -7,6 +7,7 @@ import io.github.indexercoordinator.link.RedisSubscription.Channel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,13 +39,16 @@ public record RedisEvents(EventNames names, Consumer<JsonObject> hearer, Runnabl
 
     @Override
     public void message(String channel, Buffer payload) {
-        JsonObject event;
+        parse(payload).ifPresent(hearer);
+    }
+
+    /** Empty unless the message is a JSON object. */
+    public static Optional<JsonObject> parse(Buffer payload) {
         try {
-            event = new JsonObject(payload);
-        } catch (DecodeException | ClassCastException noEvent) {
-            return;
+            return Optional.of(new JsonObject(payload));
+        } catch (DecodeException | ClassCastException malformed) {
+            return Optional.empty();
         }
-        hearer.accept(event);
     }
 
     @Override
