@@ -114,7 +114,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             if (found.isPresent()) {
                 if (id == null && !follow) {
                     noteNewerExec(records);
-noteGapAfter(found.get(), records);
+                    noteGapAfter(found.get(), records);
                 }
                 return showRun(vertx, history, found.get(), records.state(found.get()));
             }
@@ -159,7 +159,7 @@ noteGapAfter(found.get(), records);
         }
     }
 
-private static boolean active(State state) {
+    private static boolean active(State state) {
         return state == State.RUNNING || state == State.UNKNOWN;
     }
 
@@ -240,7 +240,9 @@ private static boolean active(State state) {
         }
         note(missing.sentence(reference.id()));
         // Retention leaves no trace of a run, so only a malformed id is certainly the user's mistake.
-        boolean mistyped = reference.node().isEmpty() && missing.kind() == MissingOutput.Kind.NOT_HERE && !RunReference.isRunId(reference.id());
+        boolean mistyped = reference.node().isEmpty()
+                && missing.kind() == MissingOutput.Kind.NOT_HERE
+                && !RunReference.isRunId(reference.id());
         return Future.succeededFuture(mistyped ? ExitCode.USAGE : ExitCode.UNAVAILABLE);
     }
 

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.NodeTarget;
@@ -11,6 +10,7 @@ import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.history.RunHistory.RecordedRun;
@@ -22,7 +22,6 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -157,7 +156,10 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
 
     private static Cell ended(RecordedRun run, Released end) {
         String why = run.lossCause().orElseGet(() -> reason(end));
-        String text = (run.kind() == RunKind.EXEC ? "exec " : "") + EventText.outcome(end) + (why.isEmpty() ? "" : ": " + why) + EventText.remarks(end);
+        String text = (run.kind() == RunKind.EXEC ? "exec " : "")
+                + EventText.outcome(end)
+                + (why.isEmpty() ? "" : ": " + why)
+                + EventText.remarks(end);
         return end.succeeded() ? Cell.plain(text) : new Cell(text, Style.fg_red);
     }
 

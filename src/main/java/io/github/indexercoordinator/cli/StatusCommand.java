@@ -8,6 +8,7 @@ import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.history.NodeApiHistory;
 import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.node.ServerDetails;
 import io.github.indexercoordinator.node.Servers;
@@ -127,7 +128,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     private Shown read(StoreSession session, NodeTarget target, Configuration configuration) throws Exception {
         Shown shown = session.whatever(servers -> {
             ServerDetails details = new ServerDetails(configuration, servers);
-            return details.report(indexers).compose(report -> select(report, details));
+            return details.report(indexers).compose(report -> select(report, details.outputs()));
         });
         if (shown.report().isUnreadable()) {
             return askNode(target, configuration, Optional.of(shown.report()));
@@ -139,8 +140,9 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     /** @param own the report for which no store responded; empty if none is configured */
     private Shown askNode(NodeTarget target, Configuration configuration, Optional<StatusReport> own) throws Exception {
         try (CommandLoop loop = new CommandLoop()) {
-            RemoteStatus remote = loop.await(() -> Future.succeededFuture(
-                    new RemoteStatus(new NodeClient(loop.vertx(), target, configuration.fleet())::get)));
+            NodeClient client = loop.await(
+                    () -> Future.succeededFuture(new NodeClient(loop.vertx(), target, configuration.fleet())));
+            RemoteStatus remote = new RemoteStatus(client::get);
             String why = own.flatMap(StatusReport::partial).orElse(RemoteStatus.NO_STORES);
             StatusReport report;
             try {
@@ -158,7 +160,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
                 throw noNode;
             }
             checkNames(report.jobNames(), configuration);
-            return loop.await(() -> select(report, remote));
+            return loop.await(() -> select(report, new JobOutputs(new NodeApiHistory(client::find))));
         }
     }
 

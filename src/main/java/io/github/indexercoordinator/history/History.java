@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.history;
 
-import java.util.function.Function;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventReader;
@@ -13,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A source of past events and job output. Methods never block, and may be called from any Vert.x context. Their futures
@@ -24,7 +24,7 @@ public interface History {
     String OTHER_DISKS = "Missing runs may be on other nodes' disks: use \"indexer-coordinator runs\" on each server,"
             + " as the node's user.";
 
-/** The newest events that match. */
+    /** The newest events that match. */
     Future<Page> read(Query query);
 
     /** The last lines of a run's output, after this many lines. Fails with {@link MissingOutput} if there are none. */
@@ -189,7 +189,7 @@ public interface History {
             return Optional.of(reason + ". " + OTHER_DISKS);
         }
 
-/** The events of known types, newest first. */
+        /** The events of known types, newest first. */
         public List<PublishedEvent> published() {
             return events.stream()
                     .flatMap(event -> EventReader.read(event.json()).stream())

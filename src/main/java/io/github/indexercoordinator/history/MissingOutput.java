@@ -27,8 +27,10 @@ public final class MissingOutput extends Exception {
 
     /** The answer of a source that has no trace of the run. */
     public static MissingOutput notHere() {
-        return new MissingOutput(Kind.NOT_HERE, "no reachable node knows this run: output.keep or output.maxSize may have deleted it, its node may be"
- + " down, or the job or the id may be wrong");
+        return new MissingOutput(
+                Kind.NOT_HERE,
+                "no reachable node knows this run: output.keep or output.maxSize may have deleted it, its node may be"
+                        + " down, or the job or the id may be wrong");
     }
 
     /** The answer of a source that knows why the output does not exist. */

@@ -23,10 +23,12 @@ final class PageMerger {
      * them, so the result is complete since the time from which a majority is.
      */
     static History.Page ofReplicas(History.Query query, List<History.Page> pages, int servers) {
-        
+
         Optional<Instant> completeSince = pages.stream()
                 .flatMap(page -> page.completeSince().stream())
-                .sorted().skip(servers / 2).findFirst();
+                .sorted()
+                .skip(servers / 2)
+                .findFirst();
         return merge(query, pages, completeSince);
     }
 

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.history;
 
-import java.util.regex.Pattern;
 import io.github.indexercoordinator.event.RunKind;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Identifies a run whose output is requested. The job and the id may come from the network.
@@ -19,7 +19,7 @@ public record RunReference(String job, String id, Optional<String> node, Optiona
         return RUN_ID.matcher(id).matches();
     }
 
-/** A run of which nothing else is known. */
+    /** A run of which nothing else is known. */
     public static RunReference of(String job, String id) {
         return new RunReference(job, id, Optional.empty(), Optional.empty(), RunKind.JOB);
     }

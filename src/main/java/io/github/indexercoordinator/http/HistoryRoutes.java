@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.http;
 
-import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventId;
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.LiveEvent;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.history.History;
@@ -49,7 +49,7 @@ public final class HistoryRoutes implements HttpRoutes {
             json.put("partial", warning);
             page.completeSince().ifPresent(start -> json.put("completeSince", EventJson.timestamp(start)));
         });
-page.next().ifPresent(place -> json.put("next", place.toString()));
+        page.next().ifPresent(place -> json.put("next", place.toString()));
         return json;
     }
 

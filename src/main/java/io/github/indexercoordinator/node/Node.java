@@ -26,7 +26,6 @@ import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.Deployable;
-import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -97,7 +96,7 @@ final class Node implements StoreHealth.Listener {
                 new ServerDetails(configuration, servers),
                 job -> jobs.get().lastKnownLock(job),
                 magento::backlog,
-                run -> Future.succeededFuture(history.outputs().after(run, 0)),
+                history.fleet(),
                 live.redactor());
         for (LockStores.Member store : stores.locks().members()) {
             metrics.showStore(store.name(), () -> !stores.health().silent(store.name()));

@@ -2,10 +2,9 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.history.FleetHistory;
 import io.github.indexercoordinator.history.History;
-import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.history.SkipCount;
-import io.github.indexercoordinator.history.redis.RedisOutputs;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.github.indexercoordinator.status.JobOutputs;
@@ -22,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Reads the details of a status report, and job output, from the configured servers. */
-public record ServerDetails(Configuration configuration, Servers servers) implements StatusDetails, JobOutputs {
+public record ServerDetails(Configuration configuration, Servers servers) implements StatusDetails {
     /** Together with the current hour, one day. */
     private static final Duration HOURS_BEFORE = Duration.ofHours(23);
 
@@ -56,15 +55,8 @@ public record ServerDetails(Configuration configuration, Servers servers) implem
                 .orElseGet(() -> Future.succeededFuture(Map.of()));
     }
 
-    @Override
-    public Future<Optional<OutputPart>> read(String job, String runId, boolean failed) {
-        Optional<RedisOutputs> kept = servers.outputs();
-        if (failed && kept.isPresent()) {
-            // A run that printed nothing must not be shown with the output of another.
-            return kept.get()
-                    .read(job, Optional.of(runId).filter(id -> !id.isEmpty()))
-                    .map(found -> found.map(part -> OutputPart.whole(part.text())));
-        }
-        return servers.output(job, runId, 0);
+    /** Reads output through Redis. Without Redis, it finds none. */
+    public JobOutputs outputs() {
+        return new JobOutputs(servers.history().orElseGet(() -> FleetHistory.of(FleetHistory.Local.NONE)));
     }
 }

@@ -27,8 +27,8 @@ record SocketPage(NodeStatus node, Redactor redactor, Vertx vertx) implements Ho
         return stores.report(named)
                 .compose(report -> report.isUnreadable()
                         ? node.current(vertx.getOrCreateContext())
-                                .compose(own -> lines(own.report(), node, named, coloured))
-                        : lines(report, report.isFromNode() ? node : stores, named, coloured));
+                                .compose(own -> lines(own.report(), node.outputs(), named, coloured))
+                        : lines(report, report.isFromNode() ? node.outputs() : stores.outputs(), named, coloured));
     }
 
     private Future<List<String>> lines(StatusReport report, JobOutputs outputs, List<String> named, boolean coloured) {

@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.status;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.history.OutputPart;
+import io.github.indexercoordinator.history.RunReference;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -9,15 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the output that {@code status JOB} shows above the table. */
-@FunctionalInterface
-public interface JobOutputs {
-    /**
-     * Reads the last lines of one run.
-     *
-     * @param runId empty for a failure whose run is unknown
-     * @param failed whether the run has failed; otherwise it is in progress
-     */
-    Future<Optional<OutputPart>> read(String job, String runId, boolean failed);
+public record JobOutputs(History history) {
 
     /**
      * By job, the output of the last failed run if the job is failing, otherwise that of its current run. Nothing is
@@ -25,7 +19,7 @@ public interface JobOutputs {
      *
      * @param whole the report before the named jobs were selected
      */
-    default Future<Map<String, OutputPart>> of(StatusReport whole, List<String> named) {
+    public Future<Map<String, OutputPart>> of(StatusReport whole, List<String> named) {
         List<JobReport> jobs = whole.only(named).jobs();
         Map<String, OutputPart> outputs = new HashMap<>();
         Future<?> done = Future.succeededFuture();
@@ -40,10 +34,16 @@ public interface JobOutputs {
 
     private Future<Optional<OutputPart>> of(JobReport job) {
         if (job.isFailing()) {
-            return read(job.name(), job.ofLastRun("failingRun"), /* failed= */ true);
+            return read(job.name(), job.ofLastRun("failingRun"), job.ofLastRun("failingNode"));
         }
         return job.isHeldByLastRun() && job.lastRunKind() == RunKind.JOB
-                ? read(job.name(), job.ofLastRun("runId"), /* failed= */ false)
+                ? read(job.name(), job.ofLastRun("runId"), job.ofLastRun("node"))
                 : Future.succeededFuture(Optional.empty());
+    }
+
+    /** The run's id and node are empty if an earlier release recorded the failure. */
+    private Future<Optional<OutputPart>> read(String job, String runId, String node) {
+        RunReference run = RunReference.of(job, runId);
+        return history.tail(node.isEmpty() ? run : run.on(node), 0).map(Optional::of);
     }
 }

@@ -4,7 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.fleet.monitor.FleetMonitor;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
-import io.github.indexercoordinator.history.OutputPart;
+import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.watch.ViewBacklog;
 import io.vertx.core.Context;
@@ -22,7 +22,7 @@ import java.util.function.Function;
  * Builds a node's report from its {@link FleetMonitor}. For jobs that no store answers for, it adds what the node's own
  * workers know, so its running jobs show during an outage. Thread-safe.
  */
-public final class NodeStatus implements JobOutputs {
+public final class NodeStatus {
     /** How long a report waits for a part that it can do without. */
     private static final long MAX_WAIT_MS = 1000;
 
@@ -30,7 +30,8 @@ public final class NodeStatus implements JobOutputs {
     private final StatusDetails details;
     private final Function<String, Future<LockStatus>> lastKnownLocks;
     private final Function<String, Optional<ViewBacklog>> backlogs;
-    private final Function<String, Future<Optional<OutputPart>>> outputs;
+
+    private final JobOutputs outputs;
     private final Redactor redactor;
     private Optional<Built> newest = Optional.empty();
 
@@ -39,22 +40,20 @@ public final class NodeStatus implements JobOutputs {
 
     private record Built(Instant evaluatedAt, CompletionStage<Answer> answer) {}
 
-    /**
-     * @param lastKnownLocks asks a job's worker
-     * @param outputs reads the output of one of this node's runs by its id
-     */
+    /** @param lastKnownLocks asks a job's worker */
     public NodeStatus(
             FleetMonitor monitor,
             StatusDetails details,
             Function<String, Future<LockStatus>> lastKnownLocks,
             Function<String, Optional<ViewBacklog>> backlogs,
-            Function<String, Future<Optional<OutputPart>>> outputs,
+            History history,
             Redactor redactor) {
         this.monitor = monitor;
         this.details = details;
         this.lastKnownLocks = lastKnownLocks;
         this.backlogs = backlogs;
-        this.outputs = outputs;
+
+        outputs = new JobOutputs(history);
         this.redactor = redactor;
     }
 
@@ -102,8 +101,8 @@ public final class NodeStatus implements JobOutputs {
         return part.timeout(MAX_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
-    @Override
-    public Future<Optional<OutputPart>> read(String job, String runId, boolean failed) {
-        return outputs.apply(runId);
+    /** Reads output as the node does, so its own runs are found without a store. */
+    public JobOutputs outputs() {
+        return outputs;
     }
 }

@@ -2,7 +2,6 @@ package io.github.indexercoordinator.status;
 
 import io.github.indexercoordinator.fleet.JsonFields;
 import io.github.indexercoordinator.fleet.Problem;
-import io.github.indexercoordinator.history.OutputPart;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
  *
  * @param get requests a path from the node
  */
-public record RemoteStatus(Function<String, Future<JsonObject>> get) implements JobOutputs {
+public record RemoteStatus(Function<String, Future<JsonObject>> get) {
     /** Why a node is asked if no lock store is configured. */
     public static final String NO_STORES = "the locks are in the node's own memory";
 
@@ -103,14 +102,5 @@ public record RemoteStatus(Function<String, Future<JsonObject>> get) implements 
                 .sorted(Comparator.comparing(Problem::severity).reversed())
                 .map(Problem::toJson)
                 .toList());
-    }
-
-    @Override
-    public Future<Optional<OutputPart>> read(String job, String runId, boolean failed) {
-        return runId.matches("\\w+")
-                ? get.apply("/api/runs/" + runId + "/output?after=0")
-                        .map(OutputPart::read)
-                        .map(Optional::of)
-                : Future.succeededFuture(Optional.empty());
     }
 }

@@ -67,7 +67,7 @@ final class RunsIT extends OneRedis {
     @Test
     void historyThatWasNotReadToItsEndIsCalledIncomplete() throws Exception {
         hideUptime();
-run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
+        run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
         assertThat(site.type("runs price").err()).isEmpty();
         site.probe.tell(
                 "eval",
@@ -79,7 +79,7 @@ run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
     @Test
     void afterDataLossRunsAndLogsPointToOtherDisks() throws Exception {
         hideUptime();
-run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
+        run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
         site.probe.tell("flushall");
 
         for (String command : List.of("runs", "runs --failed", "logs price", "logs price --full")) {
@@ -127,12 +127,12 @@ run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
         assertThat(done("runs")).contains("by-exec  exec failed: exit code 3\n", "by-http  failed: exit code 3\n");
     }
 
-/** Entries that are older than the server otherwise look as if they came from a snapshot. */
+    /** Entries that are older than the server otherwise look as if they came from a snapshot. */
     private void hideUptime() throws Exception {
         site.redis.ask("ACL", "SETUSER", "default", "-info");
     }
 
-private void lost(String id, String cause, Instant at) throws Exception {
+    private void lost(String id, String cause, Instant at) throws Exception {
         append("indexer:history", event("lock-lost", at).put("runId", id).put("cause", cause));
         append(
                 "indexer:history",

@@ -12,7 +12,9 @@ import io.github.indexercoordinator.link.RedisAddress;
 import io.github.indexercoordinator.link.RedisLink;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -118,6 +120,22 @@ final class StatusIT extends OneRedis {
                 text);
         assertTrue(text.contains("price    failing"), text);
         assertTrue(done("status price").contains("\n  one\n  two\n"), done("status price"));
+    }
+
+    @Test
+    void anEmptyFirstRedlockServerHidesNoOutput() throws Exception {
+        remember(1, run(Duration.ofSeconds(5)).put("failures", 1).put("failingRun", "fedcba9876543210"));
+        String failed = JsonObject.of("runId", "fedcba9876543210").encode();
+        site.probe.tell("xadd", "indexer:history:outputs:price", "*", "event", failed, "output", "one\ntwo\n");
+        try (RedisProcess first = new RedisProcess().start();
+                RedisProcess third = new RedisProcess().start();
+                OperationsSite redlock = new OperationsSite(
+                        Files.createDirectory(directory.resolve("redlock")),
+                        "price: {}",
+                        "redis: { topology: redlock, uris: [%s, %s, %s] }"
+                                .formatted(first.uri(), site.redis.uri(), third.uri()))) {
+            assertThat(redlock.type("status price").out()).contains("price failed", "\n  one\n  two\n");
+        }
     }
 
     @Test

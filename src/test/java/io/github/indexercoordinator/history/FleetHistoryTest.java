@@ -68,12 +68,14 @@ final class FleetHistoryTest {
         Instant loss = START.plusSeconds(90);
         History emptied = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.of(loss)));
 
-        assertThat(answer(redlock(emptied, with(0), with(0)).read(ALL)).complete()).isTrue();
-        assertThat(answer(redlock(emptied, DOWN, with(0)).read(ALL)).completeSince()).contains(loss);
+        assertThat(answer(redlock(emptied, with(0), with(0)).read(ALL)).complete())
+                .isTrue();
+        assertThat(answer(redlock(emptied, DOWN, with(0)).read(ALL)).completeSince())
+                .contains(loss);
     }
 
     @Test
-void pagesDoNotRepeatAnEventThatServersRecordedAtDifferentTimes() {
+    void pagesDoNotRepeatAnEventThatServersRecordedAtDifferentTimes() {
         FleetHistory history = redlock(with(5, OLD, NEW), with(0, OLD, NEW), with(9, OLD, NEW));
         History.Query three = new History.Query(Optional.empty(), START, 3, /* skips= */ false);
 

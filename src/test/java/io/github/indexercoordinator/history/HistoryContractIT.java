@@ -93,8 +93,8 @@ final class HistoryContractIT {
     @BeforeAll
     void fill(@TempDir Path folder) throws Exception {
         redis.start();
-// The entries are older than the server, which would otherwise count as restarted.
-redis.ask("ACL", "SETUSER", "default", "-info");
+        // The entries are older than the server, which would otherwise count as restarted.
+        redis.ask("ACL", "SETUSER", "default", "-info");
         RedisAddress address = RedisAddress.of(redis.uri(), Duration.ofSeconds(20), "history");
         RedisLink link = new RedisLink(vertx, address, new Random(1), LinkListener.NONE);
         RecentEvents recent = new RecentEvents(SampleRun.JSON, () -> now);

@@ -126,7 +126,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-void aRunsOutputIsPlainText() throws IOException {
+    void aRunsOutputIsPlainText() throws IOException {
         node.outputs.begin("0123456789abcdef").accept("Rebuilt in 00:00:03");
 
         RawHttp.Answer answer = output("Authorization: Bearer " + TestNode.TOKEN);

@@ -170,7 +170,7 @@ public final class EventText {
         return SECOND.format(moment.atZone(ZoneId.systemDefault()));
     }
 
-/** A text for people with the times in it as this host has them. */
+    /** A text for people with the times in it as this host has them. */
     static String local(String text) {
         return TIME.matcher(text).replaceAll(time -> at(new JsonObject().put("at", time.group()), SECOND));
     }

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.history.disk;
 
-import io.github.indexercoordinator.history.RunReference;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.github.indexercoordinator.history.RunReference;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -39,7 +39,7 @@ record RunDirectory(Path path) {
     static final String NEWEST_FAILURE = "newest-failure";
 
     private static final String FREQUENT = ".frequent";
-    
+
     private static final Pattern SEGMENT = Pattern.compile("([0-9]{1,15})\\.runs");
     private static final Pattern PART = Pattern.compile("[0-9a-z]{16}\\.([0-9]{1,18})\\.out");
     private static final int MAX_NAME_LENGTH = 120;

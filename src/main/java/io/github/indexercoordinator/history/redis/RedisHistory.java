@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,7 +49,7 @@ public record RedisHistory(
         implements History {
     private static final RedisScript READ = RedisScript.ofResource("/lua/history.lua");
     private static final RedisScript START = RedisScript.ofResource("/lua/history-start.lua");
-private static final int PIECE = 500;
+    private static final int PIECE = 500;
     /** Covers a stream of the default length, which Redis trims only approximately. */
     private static final int MOST_PIECES = 102;
     /** JSON escapes this character, so Redis only counts the entries. */
@@ -79,7 +78,8 @@ private static final int PIECE = 500;
                 .map(stream -> new Walk(stream, query.since(), needle, collector(query, events)).from(newest))
                 .toList();
         return Future.all(walks).compose(done -> {
-            Instant untrimmed = Collections.max(walks.stream().map(Future::result).toList());
+            Instant untrimmed =
+                    Collections.max(walks.stream().map(Future::result).toList());
             Instant needed = neededSince(Page.of(query, events, Optional.empty()));
             // The other streams are often empty, so only the first one can show that data was lost.
             return keptSince(streams.get(0), needed)
@@ -100,12 +100,10 @@ private static final int PIECE = 500;
 
     /** The given time, or a later one if the server may have lost data since. */
     private Future<Instant> keptSince(String stream, Instant needed) {
-        Request request = Request.cmd(Command.EVAL)
-                .arg(START.text())
-                .arg(1)
-                .arg(stream)
-                .arg(Math.max(0, needed.toEpochMilli()));
-        return redis.apply(request).map(reply -> Instant.ofEpochMilli(Objects.requireNonNull(reply).toLong()));
+        Request request =
+                Request.cmd(Command.EVAL).arg(START.text()).arg(1).arg(stream).arg(Math.max(0, needed.toEpochMilli()));
+        return redis.apply(request)
+                .map(reply -> Instant.ofEpochMilli(Objects.requireNonNull(reply).toLong()));
     }
 
     /** Wants one event more than the limit, which shows that there are older ones. A run's start is its first event. */
@@ -132,14 +130,17 @@ private static final int PIECE = 500;
         return Future.join(runs, skips).map(both -> new Coverage(!runs.result().isAfter(since), Optional.empty()));
     }
 
-    /** Redis has only the last lines of runs that did not succeed. Their line numbers are unknown. */
+    /**
+     * Redis has only the last lines of runs that did not succeed. Their line numbers are unknown. An empty id selects
+     * the newest of these runs.
+     */
     @Override
     public Future<OutputPart> tail(RunReference run, long afterLine) {
         if (afterLine > 0) {
             return Future.failedFuture(MissingOutput.notHere());
         }
         return new RedisOutputs(redis, names)
-                .read(run.job(), Optional.of(run.id()))
+                .read(run.job(), Optional.of(run.id()).filter(id -> !id.isEmpty()))
                 .compose(kept -> kept.map(output -> Future.succeededFuture(OutputPart.whole(output.text())))
                         .orElseGet(() -> Future.failedFuture(MissingOutput.notHere())));
     }

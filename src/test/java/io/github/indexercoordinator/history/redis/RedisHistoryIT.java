@@ -4,7 +4,6 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
@@ -51,8 +50,8 @@ class RedisHistoryIT {
     void start() throws Exception {
         server.start();
         redis = new RedisProbe(vertx, server.uri());
-// The entries are older than the server, which would otherwise count as restarted.
-server.ask("ACL", "SETUSER", "default", "-info", "-xrange");
+        // The entries are older than the server, which would otherwise count as restarted.
+        server.ask("ACL", "SETUSER", "default", "-info", "-xrange");
         RedisLink link = new RedisLink(
                 vertx,
                 RedisAddress.of(server.uri(), Duration.ofSeconds(5), "history"),
@@ -123,7 +122,8 @@ server.ask("ACL", "SETUSER", "default", "-info", "-xrange");
 
         History.Page first = answer(history.read(query));
         assertThat(first.completeSince()).contains(Instant.ofEpochMilli(1001));
-        assertThat(answer(history.read(query.olderThan(first.next().orElseThrow()))).completeSince())
+        assertThat(answer(history.read(query.olderThan(first.next().orElseThrow())))
+                        .completeSince())
                 .contains(Instant.ofEpochMilli(1001));
         assertThat(answer(history.read(new History.Query(Optional.empty(), Instant.ofEpochMilli(1001), 9, true)))
                         .complete())
@@ -148,7 +148,7 @@ server.ask("ACL", "SETUSER", "default", "-info", "-xrange");
                 .isAfter(Instant.now().minus(Duration.ofHours(1)));
     }
 
-private History.Page page(Optional<EventId> before, int limit) {
+    private History.Page page(Optional<EventId> before, int limit) {
         return answer(history.read(new History.Query(Optional.empty(), Instant.EPOCH, before, limit, true)));
     }
 
@@ -216,7 +216,7 @@ private History.Page page(Optional<EventId> before, int limit) {
 
     private List<String> events(Optional<String> indexer, long since, int limit, boolean skips) {
         History.Page page = answer(history.read(new History.Query(indexer, Instant.ofEpochMilli(since), limit, skips)));
-        
+
         return names(page);
     }
 }
