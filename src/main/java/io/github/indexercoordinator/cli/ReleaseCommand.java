@@ -8,10 +8,14 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.fleet.FleetSources;
+import io.github.indexercoordinator.fleet.monitor.FleetReader;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations.Revocation;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.run.Revoker;
+import io.vertx.core.Future;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,7 +72,18 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
             if (holders.isEmpty()) {
                 say(name + " is free; nothing to release");
             }
-            for (Holder holder : holders) {
+            List<Holder> removed = group.isEmpty() || !force || holders.isEmpty()
+                    ? List.of()
+                    : session.ask(servers -> removedJobsOf(holders, configuration, servers));
+            for (Holder holder : removed) {
+                release(session, configuration, holder);
+            }
+            // The run may have stopped by now, and another one may have the group.
+            List<Holder> remaining = removed.isEmpty()
+                    ? holders
+                    : heldBy(
+                            holders, session.ask(servers -> servers.operations().status(name)));
+            for (Holder holder : remaining) {
                 release(session, configuration, holder);
             }
         }
@@ -91,6 +106,24 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
         Map<String, Holder> holders = new LinkedHashMap<>();
         status.holders().values().forEach(seen -> seen.ifPresent(held -> holders.putIfAbsent(held.owner(), held)));
         return List.copyOf(holders.values());
+    }
+
+    /** The own locks of removed jobs whose runs are among these holders. {@link Revoker} finds only configured jobs. */
+    private static Future<List<Holder>> removedJobsOf(
+            List<Holder> holders, Configuration configuration, Servers servers) {
+        FleetReader reader = new FleetReader(configuration, FleetSources.of(servers.stores()));
+        return reader.read(List.of())
+                .compose(fleet -> reader.addRemovedJobs(fleet, List.of()))
+                .map(fleet -> fleet.removed().stream()
+                        .flatMap(job -> heldBy(holders, job.lock()).stream())
+                        .toList());
+    }
+
+    /** The lock's holders that have the same owner as one of these. */
+    private static List<Holder> heldBy(List<Holder> owners, LockStatus lock) {
+        return holders(lock).stream()
+                .filter(holder -> owners.stream().map(Holder::owner).anyMatch(holder.owner()::equals))
+                .toList();
     }
 
     private void release(StoreSession session, Configuration configuration, Holder holder) throws Exception {

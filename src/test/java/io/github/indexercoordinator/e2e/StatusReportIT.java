@@ -108,6 +108,7 @@ final class StatusReportIT {
             strings = {
                 "cancel import",
                 "release import --force",
+                "release --group catalog --force",
                 "POST /api/cancellations/import",
                 "DELETE /api/locks/import"
             })
