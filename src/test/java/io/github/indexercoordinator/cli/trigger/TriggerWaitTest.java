@@ -41,10 +41,13 @@ final class TriggerWaitTest implements TriggerWait.Source {
     @Override
     public Future<History.Page> history(TriggerState of) {
         return Future.succeededFuture(new History.Page(
-                history.stream().map(LiveEvent::atItsOwnTime).toList(),
+                history.stream()
+                        .map(event -> LiveEvent.atItsOwnTime(event.copy().put("at", "2026-11-30T16:00:00Z")))
+                        .toList(),
                 Optional.empty(),
                 Instant.EPOCH,
-                Optional.of(Instant.EPOCH),
+                // A new Redis is not complete for the whole period, only since before these events.
+                Optional.of(Instant.EPOCH.plusMillis(1)),
                 Optional.empty()));
     }
 
