@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.status;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.fleet.JsonFields;
 import io.github.indexercoordinator.fleet.Problem;
+import io.github.indexercoordinator.history.MissingOutput;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -20,9 +22,9 @@ import java.util.stream.Stream;
 /**
  * Asks a node for its report over HTTP, for a command that has no lock store to read.
  *
- * @param get requests a path from the node
+ * @param get requests a path from the node. It fails with {@link MissingOutput} if the status is 404.
  */
-public record RemoteStatus(Function<String, Future<JsonObject>> get) {
+public record RemoteStatus(Configuration configuration, Function<String, Future<JsonObject>> get) {
     /** Why a node is asked if no lock store is configured. */
     public static final String NO_STORES = "the locks are in the node's own memory";
 
@@ -37,11 +39,16 @@ public record RemoteStatus(Function<String, Future<JsonObject>> get) {
                 .compose(local -> get.apply("/api/status")
                         // A version 0.1 node lacks this route.
                         .recover(cause -> own.map(report -> Future.succeededFuture(addRuns(report.toJson(), local)))
-                                .orElseGet(() -> Future.failedFuture(cause)))
+                                .orElseGet(() ->
+                                        cause instanceof MissingOutput ? fromLocks() : Future.failedFuture(cause)))
                         .map(json -> json.containsKey("source") ? json : addRuns(json, local)))
                 .compose(json -> json.getValue("indexers") instanceof JsonArray
                         ? Future.succeededFuture(complete(json, own))
                         : Future.failedFuture("the node's response is not a status report"));
+    }
+
+    private Future<JsonObject> fromLocks() {
+        return get.apply("/api/locks").map(locks -> new LegacyStatus(configuration, new JsonFields(locks)).toJson());
     }
 
     /** Before version 0.3, a node's report does not show its own runs during a store outage. */
