@@ -26,7 +26,8 @@ end
 local info = redis.pcall('INFO', 'server')
 local uptime = type(info) == 'string' and tonumber(info:match('uptime_in_seconds:(%d+)'))
 if uptime then
-  -- Redis subtracts two times in whole seconds, which can add almost one.
-  start = math.max(start, now - math.max(0, uptime - 1) * 1000)
+  -- Redis counts in whole seconds, so it started at some point within this one.
+  local started = (math.floor((tonumber(info:match('server_time_usec:(%d+)')) or now * 1000) / 1e6) - uptime) * 1000
+  if has_entry_before(started) then start = math.max(start, math.min(now, started + 1000)) end
 end
 return start
