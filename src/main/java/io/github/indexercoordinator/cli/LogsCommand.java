@@ -239,11 +239,8 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             return Future.failedFuture(cause);
         }
         note(missing.sentence(reference.id()));
-        // Retention leaves no trace of a run, so only a malformed id is certainly the user's mistake.
-        boolean mistyped = reference.node().isEmpty()
-                && missing.kind() == MissingOutput.Kind.NOT_HERE
-                && !RunReference.isRunId(reference.id());
-        return Future.succeededFuture(mistyped ? ExitCode.USAGE : ExitCode.UNAVAILABLE);
+        boolean unknownRun = reference.node().isEmpty() && missing.kind() == MissingOutput.Kind.NOT_HERE;
+        return Future.succeededFuture(unknownRun ? ExitCode.USAGE : ExitCode.UNAVAILABLE);
     }
 
     /** It is no error that a job has never run, unless its full output is requested. */

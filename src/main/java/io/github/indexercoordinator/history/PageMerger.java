@@ -23,7 +23,6 @@ final class PageMerger {
      * them, so the result is complete since the time from which a majority is.
      */
     static History.Page ofReplicas(History.Query query, List<History.Page> pages, int servers) {
-
         Optional<Instant> completeSince = pages.stream()
                 .flatMap(page -> page.completeSince().stream())
                 .sorted()

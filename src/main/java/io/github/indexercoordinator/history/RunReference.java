@@ -3,7 +3,6 @@ package io.github.indexercoordinator.history;
 import io.github.indexercoordinator.event.RunKind;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Identifies a run whose output is requested. The job and the id may come from the network.
@@ -12,13 +11,6 @@ import java.util.regex.Pattern;
  * @param startedAt its start, if known
  */
 public record RunReference(String job, String id, Optional<String> node, Optional<Instant> startedAt, RunKind kind) {
-    private static final Pattern RUN_ID = Pattern.compile("[0-9a-z]{16}");
-
-    /** Whether a node could have issued this id. */
-    public static boolean isRunId(String id) {
-        return RUN_ID.matcher(id).matches();
-    }
-
     /** A run of which nothing else is known. */
     public static RunReference of(String job, String id) {
         return new RunReference(job, id, Optional.empty(), Optional.empty(), RunKind.JOB);

@@ -12,7 +12,6 @@ import java.util.Optional;
 
 /** Reads the output that {@code status JOB} shows above the table. */
 public record JobOutputs(History history) {
-
     /**
      * By job, the output of the last failed run if the job is failing, otherwise that of its current run. Nothing is
      * read for a list of all jobs, which would become too long. Never fails.

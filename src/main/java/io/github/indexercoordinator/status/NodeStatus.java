@@ -30,7 +30,6 @@ public final class NodeStatus {
     private final StatusDetails details;
     private final Function<String, Future<LockStatus>> lastKnownLocks;
     private final Function<String, Optional<ViewBacklog>> backlogs;
-
     private final JobOutputs outputs;
     private final Redactor redactor;
     private Optional<Built> newest = Optional.empty();
@@ -52,7 +51,6 @@ public final class NodeStatus {
         this.details = details;
         this.lastKnownLocks = lastKnownLocks;
         this.backlogs = backlogs;
-
         outputs = new JobOutputs(history);
         this.redactor = redactor;
     }

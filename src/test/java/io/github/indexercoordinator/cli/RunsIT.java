@@ -106,7 +106,7 @@ final class RunsIT extends OneRedis {
     void aRunThatNoNodeKnowsMayHaveBeenDeletedByRetention() {
         Spoken logs = site.type("logs price --run=0h3kq9c1m2t7v5ab");
 
-        assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
+        assertThat(logs.exitCode()).isEqualTo(ExitCode.USAGE.value());
         assertThat(logs.err()).contains("output.keep", "output.maxSize");
     }
 

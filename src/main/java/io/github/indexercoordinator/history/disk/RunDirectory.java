@@ -3,7 +3,6 @@ package io.github.indexercoordinator.history.disk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.github.indexercoordinator.history.RunReference;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -39,7 +38,7 @@ record RunDirectory(Path path) {
     static final String NEWEST_FAILURE = "newest-failure";
 
     private static final String FREQUENT = ".frequent";
-
+    private static final Pattern RUN_ID = Pattern.compile("[0-9a-z]{16}");
     private static final Pattern SEGMENT = Pattern.compile("([0-9]{1,15})\\.runs");
     private static final Pattern PART = Pattern.compile("[0-9a-z]{16}\\.([0-9]{1,18})\\.out");
     private static final int MAX_NAME_LENGTH = 120;
@@ -75,7 +74,7 @@ record RunDirectory(Path path) {
 
     /** Whether a node could have issued this id. No other id may become part of a file name. */
     static boolean isRunId(String id) {
-        return RunReference.isRunId(id);
+        return RUN_ID.matcher(id).matches();
     }
 
     /** The directories of all jobs. */
