@@ -51,7 +51,7 @@ export const release = (id, now) => api(`/api/locks/${encodeURIComponent(id)}?${
 /**
  * The events of a period, newest first. `truncated` is set if there are more than `pages` pages.
  * @param {{indexer?: string, since?: string, until?: string, limit?: number, skips?: boolean, pages?: number}} request
- * @returns {Promise<{complete: boolean, truncated: boolean, events: any[]}>}
+ * @returns {Promise<{complete: boolean, completeSince?: string, truncated: boolean, events: any[]}>}
  */
 export async function history({ indexer: id, since, until, limit = 1000, skips = false, pages = 1 }) {
   const all = { complete: true, truncated: false, events: [] };
@@ -60,6 +60,7 @@ export async function history({ indexer: id, since, until, limit = 1000, skips =
     const answer = await api(`/api/history?${query({ indexer: id, since, until: before, limit, skips })}`);
     all.events.push(...answer.events);
     all.complete = answer.complete;
+    all.completeSince = answer.completeSince;
     if (!answer.next) return all;
     before = answer.next;
   }

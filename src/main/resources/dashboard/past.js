@@ -73,7 +73,7 @@ export class Past {
       ...(nearest ? [el("p", { class: "lead", "data-skip": nearest.reason, text: `${nearest.node} skipped ${nearest.indexer} at ${moment(at(nearest.at))}: ${whySkipped(judged(nearest, this.model))}.` })] : []),
       el("details", { open: around.events.length <= 12 }, el("summary", { text: `Events within 15 minutes (${around.events.length})` }),
         el("ol", { class: "moments" }, ...eventItems(around.events, this.model))),
-      around.complete ? null : el("p", { class: "muted", text: "The history is incomplete: it is truncated, or contains only this node's events." }),
+      around.complete ? null : el("p", { class: "muted", text: "Events may be missing: the history is truncated, does not reach back this far, or contains only this node's events." }),
     ].filter(Boolean);
   }
 }

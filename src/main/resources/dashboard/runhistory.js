@@ -12,12 +12,13 @@ const MARGIN_MS = 60000;
  * @param {number} from
  * @param {number} to
  * @param {number} now
- * @returns {Promise<{events: HistoryEvent[], gap: string}>} the events, newest first, and why any are missing
+ * @returns {Promise<{events: HistoryEvent[], gap: string, caveat: string}>} the events, newest first; why this page
+ *   lacks any; and a warning if the history itself may lack some
  */
 export async function fetchRunEvents(from, to, now) {
   const until = to + MARGIN_MS;
   const period = { since: new Date(from).toISOString(), until: new Date(until).toISOString() };
-  const { events, truncated } = await ask.history({ ...period, pages: MAX_PAGES });
+  const { events, truncated, complete, completeSince } = await ask.history({ ...period, pages: MAX_PAGES });
   const gaps = truncated ? [`There are too many runs: those before ${moment(at(events.at(-1).at))} are not loaded.`] : [];
   const ends = [];
   const leftOut = new Set();
@@ -30,7 +31,12 @@ export async function fetchRunEvents(from, to, now) {
       gaps.push(`The last run of ${indexer} could not be loaded: ${/** @type {Error} */ (failure).message}`);
     }
   }
-  return { events: [...ends, ...events.filter(({ runId }) => !leftOut.has(runId))], gap: gaps.join(" ") };
+  const before = completeSince ? ` before ${moment(at(completeSince))}` : "";
+  return {
+    events: [...ends, ...events.filter(({ runId }) => !leftOut.has(runId))],
+    gap: gaps.join(" "),
+    caveat: complete || truncated ? "" : `The history may lack runs${before}.`,
+  };
 }
 
 /**

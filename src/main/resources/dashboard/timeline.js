@@ -29,6 +29,7 @@ export class Timeline {
   #loads = 0;
   #loading = false;
   #gap = ""; // why runs of the period are missing
+  #caveat = ""; // set if the history itself may lack runs
   #caughtUpAt = 0;
 
   constructor(model) {
@@ -90,16 +91,18 @@ export class Timeline {
     const load = ++this.#loads;
     this.#loading = true;
     let gap;
+    let caveat = "";
     try {
       const answer = await fetchRunEvents(...this.range(), this.model.now());
       this.model.past(answer.events);
-      gap = answer.gap;
+      ({ gap, caveat } = answer);
     } catch (failure) {
       gap = `Runs may be missing, because the history could not be loaded: ${failure.message}`;
     }
     if (load !== this.#loads) return;
     this.#loading = false;
     this.#gap = gap;
+    this.#caveat = caveat;
     this.draw();
   }
 
@@ -148,7 +151,8 @@ export class Timeline {
     const [from, to] = this.range();
     const period = this.#night || this.#fixed ? `${dayAndMinute(from)} to ${dayAndMinute(to)}. ` : "";
     const complete = this.#night && !this.#fixed && !this.#loading && !this.#gap;
-    say(byId("timeline-summary"), period + (this.#loading ? "Loading…" : `${summary(runs)} ${this.#gap}`.trim()));
+    const sentences = [summary(runs), this.#gap, period && this.#caveat].filter(Boolean);
+    say(byId("timeline-summary"), period + (this.#loading ? "Loading…" : sentences.join(" ")));
     say(byId("timeline-absent"), complete ? withoutRuns(runs, [...this.model.indexers.keys()]) : "");
   }
 

@@ -112,6 +112,9 @@ final class DashboardRunPageIT {
         page.awaitText("#timeline-absent", "Jobs without a recorded run: ");
         assertThat(page.text("#timeline-labels span").lines()).containsSubsequence("orders", "backup");
         assertThat(page.text("#timeline-summary")).contains("18:00 to ", " runs: ", " failed");
+        assertThat(page.text("#timeline-summary"))
+                .as("Redis has started since")
+                .contains("The history may lack runs before ");
         assertThat(page.text("#timeline-absent")).doesNotContain("backup");
 
         page.click("#runs-table-box summary");
