@@ -24,7 +24,7 @@ public record ExecMessages(List<String> locks) {
     }
 
     public String resultNotStored() {
-        return about("the lock stores are down, so this result may be missing from status and notifications");
+        return about("no lock store has confirmed this result, so status and notifications may not show it");
     }
 
     /** Why an {@code exec --slot} has not started, or not yet. */

@@ -66,6 +66,17 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
+    void callerIsWarnedIfNoStoreConfirmsTheResult() throws Exception {
+        node("web1", LONG);
+        Process exec = sleeping(NONE, "trap 'exit 5' TERM");
+        redis.kill();
+        Signal.send("TERM", exec.pid());
+
+        assertEquals(5, exec.waitFor());
+        assertTrue(text(exec.errorReader()).contains("price: no lock store has confirmed this result"));
+    }
+
+    @Test
     void itGoesOnWithoutTheNode() throws Exception {
         CoordinatorProcess node =
                 node("web1", "lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }"); // Java takes its time
