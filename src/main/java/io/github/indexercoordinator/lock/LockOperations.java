@@ -168,6 +168,7 @@ public record LockOperations(LockStores stores) {
         return change(indexer, status -> {
             // A run that has already died must be recorded first, because nothing reports a settled one.
             Ledger ledger = AtMostOnce.abandonExpired(status.ledger(), status.observation(), NOBODY)
+                    .filter(abandoned -> status.silent().isEmpty()) // An unreachable store may still have its lock.
                     .orElse(status.ledger());
             return Cancellation.dropPending(ledger, by, status.clock());
         });

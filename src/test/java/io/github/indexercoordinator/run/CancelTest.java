@@ -2,11 +2,17 @@ package io.github.indexercoordinator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.lock.AbandonedRun;
+import io.github.indexercoordinator.lock.LedgerJson;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
+import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,5 +111,21 @@ final class CancelTest {
 
         assertThat(fleet.runs()).isEmpty();
         assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void freeLockIsNoEvidenceOfACrashWhileAnotherStoreIsUnreachable() throws Exception {
+        fleet.start("indexers: { a: { onInterrupt: fail } }", "web1");
+        fleet.trigger("web1", "a", "t1");
+        SilenceableStore withoutLock =
+                new SilenceableStore("redis", () -> fleet.time().now().toNanos() / 1000);
+        withoutLock.remembers("a", LedgerJson.of(fleet.ledger("a")));
+        LockOperations both = new LockOperations(new LockStores(Stream.of(withoutLock, fleet.store())
+                .map(store -> new LockStores.Member(store, /* required= */ false, Duration.ofSeconds(1)))
+                .toList()));
+        fleet.store().silent = true;
+
+        assertThat(AbandonedRun.newest(both.dropPending("a", "ops").result().ledger()))
+                .isEmpty();
     }
 }
