@@ -154,6 +154,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         History.Page page = records.page();
         if (page.outage().isEmpty()
                 && records.state(newest) != State.RUNNING
+                && !records.isLastInLedger(newest)
                 && !page.completeFrom(newest.latest().event().at())) {
             page.warning(EventText::time).ifPresent(warning -> note("There may be a newer run. " + warning));
         }

@@ -29,8 +29,8 @@ public final class MissingOutput extends Exception {
     public static MissingOutput notHere() {
         return new MissingOutput(
                 Kind.NOT_HERE,
-                "no reachable node knows this run: output.keep or output.maxSize may have deleted it, its node may be"
-                        + " down, or the job or the id may be wrong");
+                "no reachable node knows this run; check the id, that its node is up, and whether output.keep or"
+                        + " output.maxSize has deleted it");
     }
 
     /** The answer of a source that knows why the output does not exist. */

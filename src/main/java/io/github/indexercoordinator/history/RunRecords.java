@@ -63,6 +63,14 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         return run.end().map(end -> !end.succeeded()).orElseGet(() -> state(run) == State.LOST);
     }
 
+    /** Whether the job's ledger shows that nothing has started after this run. */
+    public boolean isLastInLedger(RecordedRun run) {
+        return Optional.ofNullable(locks.get(run.job()))
+                .filter(status ->
+                        OwnerToken.runId(status.ledger().last().token()).equals(run.id()))
+                .isPresent();
+    }
+
     public State state(RecordedRun run) {
         if (run.end().isPresent()) {
             return State.ENDED;

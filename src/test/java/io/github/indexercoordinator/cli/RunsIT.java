@@ -103,6 +103,28 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
+    void logsTrustsALedgerThatConfirmsTheNewestRun() throws Exception {
+        output("aaaa", "the first\n");
+        Instant start = Instant.now().minus(Duration.ofHours(1));
+        run("aaaa", start, "failed", "");
+        JsonObject last = JsonObject.of(
+                "node",
+                "web1",
+                "startedAt",
+                start.toEpochMilli(),
+                "outcome",
+                "failed",
+                "endedAt",
+                start.toEpochMilli() + 1);
+        site.probe.remember("price", JsonObject.of("format", 2, "fence", 1, "run", "aaaa", "last", last));
+
+        Spoken logs = site.type("logs price");
+
+        assertThat(logs.out()).isEqualTo("the first\n");
+        assertThat(logs.err()).doesNotContain("newer");
+    }
+
+    @Test
     void aRunThatNoNodeKnowsMayHaveBeenDeletedByRetention() {
         Spoken logs = site.type("logs price --run=0h3kq9c1m2t7v5ab");
 
