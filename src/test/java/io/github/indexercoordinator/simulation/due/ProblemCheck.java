@@ -152,10 +152,16 @@ final class ProblemCheck {
         }
     }
 
-    private static boolean announces(Problem problem, Work work) {
-        return work.abandoned
-                ? problem.kind().equals("interrupted") && work.countsFor(problem.subject())
-                : problem.kind().equals("exec-failed");
+    private boolean announces(Problem problem, Work work) {
+        if (!work.abandoned) {
+            return problem.kind().equals("exec-failed");
+        }
+        // A ledger keeps only the newest abandoned run, so a message about a later one counts too.
+        return problem.kind().equals("interrupted")
+                && work.countsFor(problem.subject())
+                && facts.any(named ->
+                        OwnerToken.runId(named.token).equals(problem.notes().runId())
+                                && named.startedAt >= work.startedAt);
     }
 
     private void checkCause(Problem problem) {
