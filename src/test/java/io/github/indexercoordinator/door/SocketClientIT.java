@@ -129,7 +129,8 @@ final class SocketClientIT {
                 "exec -q --slot a -- printenv FROM_NODE INDEXER_ID",
                 "guard " + recipe + "\nuntil 99999999999 99999999999");
 
-        assertThat(call.output()).isEqualTo("a\n");
+        // This node never confirms the release.
+        assertThat(call.output()).matches("a\na: no lock store has confirmed this result.*\n");
         assertThat(call.exitCode()).isEqualTo(1);
     }
 
