@@ -76,6 +76,8 @@ final class Scenario {
 
     void observeProblems() throws Exception {
         pollSlowly("the failure is a problem", () -> node.problems().contains("failing failed"));
+        // A busy node answers with its previous evaluation, which may be older than the pause.
+        pollSlowly("the pause is shown", () -> node.get("/api/status").encode().contains("\"reason\":\"deploy\""));
         request("GET", "/api/status", "");
     }
 
