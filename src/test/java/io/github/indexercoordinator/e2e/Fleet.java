@@ -35,10 +35,16 @@ public final class Fleet {
     private RedisProcess redis;
     private RedisProbe probe;
     private final Map<Node, FaultProxy> nodes = new LinkedHashMap<>();
+    private final Duration commandTimeout;
     private Consumer<Command> work = command -> {};
 
     Fleet(RedisProcess redis) {
+        this(redis, Duration.ofMillis(500));
+    }
+
+    Fleet(RedisProcess redis, Duration commandTimeout) {
         this.redis = redis;
+        this.commandTimeout = commandTimeout;
         probe = new RedisProbe(vertx, redis.uri());
     }
 
@@ -101,8 +107,8 @@ public final class Fleet {
 
     private Node deploy(String name, int database, Clock wallClock, String settings) throws Exception {
         FaultProxy proxy = new FaultProxy("127.0.0.1", redis.port());
-        String redisPart = "redis: { uris: [\"redis://127.0.0.1:%d/%d\"], commandTimeout: 500ms }%n"
-                .formatted(proxy.port(), database);
+        String redisPart = "redis: { uris: [\"redis://127.0.0.1:%d/%d\"], commandTimeout: %dms }%n"
+                .formatted(proxy.port(), database, commandTimeout.toMillis());
         Node node = new Node(configuration(name, redisPart + settings), wallClock);
         nodes.put(node, proxy);
         node.working(work);

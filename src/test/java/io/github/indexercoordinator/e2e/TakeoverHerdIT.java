@@ -8,6 +8,7 @@ import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,8 @@ final class TakeoverHerdIT {
     @BeforeEach
     void start() throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        // All nodes share one JVM, which needs half a second for a trigger. A node that times out misses the next one.
+        fleet = new Fleet(redis, Duration.ofSeconds(2));
         fleet.start(WATCHERS + 1, SETTINGS).forEach(Node::stopMonitor);
         channels = ChannelLog.on(new RespConnection(redis.port()));
     }
