@@ -250,7 +250,8 @@ class AccessTest {
         RawHttp.Answer both = http.exchange(request + "\r\n" + request + "Connection: close\r\n\r\n");
 
         assertEquals(200, both.status());
-        assertEquals(List.of("request", "another", "request"), order.subList(0, 3));
+        assertEquals(
+                List.of("request", "another", "request"), List.copyOf(order).subList(0, 3));
     }
 
     @Test
