@@ -79,7 +79,7 @@ public final class FaultProxy implements AutoCloseable {
     /** Cuts off all who were connected when there had been that many connections; others go on, and nobody new comes. */
     public void cutOff(int first) {
         refusing = true;
-        connections.subList(0, first).forEach(ProxiedConnection::reset);
+        List.copyOf(connections).subList(0, first).forEach(ProxiedConnection::reset);
     }
 
     /** How many round trips clients have begun. */
