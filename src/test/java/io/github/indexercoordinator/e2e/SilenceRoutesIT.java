@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -50,8 +51,10 @@ final class SilenceRoutesIT {
         Instant before = Instant.now();
         JsonObject silence = new JsonObject(send("PUT", PRICE, TWO_HOURS, TOKEN).body());
 
+        // The node estimates the store's time with the boot clock, so it can be one step ahead.
+        Instant after = Instant.now().plus(BootClock.STEP);
         assertThat(silence.getInstant("silencedUntil"))
-                .isBetween(before.plus(Duration.ofMinutes(119)), Instant.now().plus(Duration.ofHours(2)));
+                .isBetween(before.plus(Duration.ofMinutes(119)), after.plus(Duration.ofHours(2)));
         assertThat(silence.getMap())
                 .containsEntry("subject", "price")
                 .containsEntry("silencedBy", "http:127.0.0.1")
