@@ -70,6 +70,16 @@ public record Membership(
                 .toList();
     }
 
+    /** When the longest-running live node started. */
+    public Optional<Instant> firstStart() {
+        return reports().stream().map(NodeReport::startedAt).min(Comparator.naturalOrder());
+    }
+
+    /** Whether all live nodes started a moment ago, so that others may be about to join. */
+    public boolean isStarting(Instant now) {
+        return firstStart().filter(start -> start.plus(GONE_AFTER).isAfter(now)).isPresent();
+    }
+
     public boolean isLive(String node) {
         return live.stream().anyMatch(member -> member.name().equals(node));
     }

@@ -25,8 +25,9 @@ final class NoEligibleNodeRule extends NodeRule {
             if (nodes.live().isEmpty() || includes(nodes.uncertain(), allowed)) {
                 findings.unknown(job.name());
             } else {
-                // A crash is already reported as node-gone, and a restart should notify no one.
+                // A crash is already reported as node-gone, and a start or restart should notify no one.
                 boolean quiet = includes(nodes.gone(), allowed)
+                        || nodes.isStarting(fleet.at())
                         || nodes.justStopped(fleet.at()).stream().anyMatch(allowed::matches);
                 findings.report(Problem.critical(
                                 kind(),

@@ -2,11 +2,9 @@ package io.github.indexercoordinator.fleet.rules;
 
 import io.github.indexercoordinator.fleet.Problem;
 import io.github.indexercoordinator.fleet.members.Membership;
-import io.github.indexercoordinator.fleet.members.NodeReport;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +32,7 @@ final class TooFewNodesRule extends NodeRule {
         List<Map.Entry<String, Instant>> departed = lastDepartures(nodes, missing);
         Optional<Instant> since = departed.size() == missing
                 ? Optional.of(departed.get(missing - 1).getValue())
-                : firstStart(nodes);
+                : nodes.firstStart(); // A fleet that is starting gets the same two minutes.
         boolean brief =
                 since.filter(start -> start.plus(TOLERATED).isAfter(fleet.at())).isPresent();
         // A fleet without any node is reported as no-nodes.
@@ -70,10 +68,5 @@ final class TooFewNodesRule extends NodeRule {
                 .sorted(Map.Entry.<String, Instant>comparingByValue().reversed())
                 .limit(count)
                 .toList();
-    }
-
-    /** A fleet that is starting for the first time gets the same two minutes. */
-    private static Optional<Instant> firstStart(Membership nodes) {
-        return nodes.reports().stream().map(NodeReport::startedAt).min(Comparator.naturalOrder());
     }
 }

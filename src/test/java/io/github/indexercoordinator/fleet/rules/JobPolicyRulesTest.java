@@ -7,6 +7,7 @@ import io.github.indexercoordinator.fleet.members.Member;
 import io.github.indexercoordinator.fleet.members.Membership;
 import io.github.indexercoordinator.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.lock.AtMostOnce;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,24 @@ final class JobPolicyRulesTest {
     void restartOfTheOnlyEligibleNodeNotifiesNoOne() throws Exception {
         assertThat(problems("nodes: [db1]", nodes -> nodes)).map(Problem::quiet).containsExactly(false);
         assertThat(problems("nodes: [db1]", nodes -> nodes.withStopped(Map.of("db1", SnapshotBuilder.NOW))))
+                .map(Problem::quiet)
+                .containsExactly(true);
+    }
+
+    @Test
+    void startingFleetGivesTheEligibleNodeTimeToJoin() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("nodes: [db1]");
+        JsonObject justStarted =
+                JsonObject.of("startedAt", SnapshotBuilder.NOW.minusSeconds(5).toString());
+
+        fleet.node("web1", Duration.ZERO, fleet.configuration, justStarted);
+        assertThat(HealthRules.evaluate(fleet.build()).problems())
+                .as("web2 has been running for a long time")
+                .map(Problem::quiet)
+                .containsExactly(false);
+
+        fleet.node("web2", Duration.ZERO, fleet.configuration, justStarted);
+        assertThat(HealthRules.evaluate(fleet.build()).problems())
                 .map(Problem::quiet)
                 .containsExactly(true);
     }
