@@ -5,10 +5,12 @@ import io.github.indexercoordinator.history.SkipCount;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads the contention of these jobs from the history. Never blocks. */
@@ -22,10 +24,8 @@ public record ContentionReading(Collection<String> indexers, History history, In
         Stories stories = new Stories(indexers, since);
         Instant until = clock.instant();
         AtomicLong events = new AtomicLong();
-        AtomicLong runEvents = new AtomicLong();
         Future<History.Coverage> replayed = history.replay(since, event -> {
             events.incrementAndGet();
-            runEvents.addAndGet(event.skip() ? 0 : 1);
             stories.accept(event.json());
         });
         Future<List<SkipCount>> counted = history.skipCounts(since, until).otherwise(List.of());
@@ -35,15 +35,19 @@ public record ContentionReading(Collection<String> indexers, History history, In
                     .outage()
                     .map(outage -> List.of("%s: only this node's recent events (%,d) are available"
                             .formatted(outage.reason(), events.get())))
-                    .orElseGet(() -> partial(replayed.result(), runEvents.get(), all.values()));
+                    .orElseGet(() -> partial(replayed.result(), since, all.values()));
             return new Contention(since, until, partial, all);
         });
     }
 
-    private static List<String> partial(History.Coverage coverage, long runEvents, Collection<Story> stories) {
+    private static List<String> partial(History.Coverage coverage, Instant since, Collection<Story> stories) {
         List<String> partial = new ArrayList<>();
-        if (!coverage.complete()) {
-            partial.add("the history has only the newest %,d run events".formatted(runEvents));
+        Optional<Instant> completeSince = coverage.completeSince();
+        if (completeSince.isEmpty()) {
+            partial.add("events may be missing, because most Redis servers are unreachable");
+        } else if (completeSince.get().isAfter(since)) {
+            partial.add("events before " + completeSince.get().truncatedTo(ChronoUnit.SECONDS)
+                    + " may be missing, because Redis is new, has restarted, or has trimmed or lost them");
         }
         long known =
                 stories.stream().mapToLong(story -> Totals.of(story).skipped()).sum();

@@ -266,9 +266,9 @@ public final class FleetHistory implements History {
                 Query all = new Query(Optional.empty(), since, Limits.HISTORY_EVENTS, /* skips= */ true);
                 return once(replayed, reader, unseen -> replayWithoutRedis(all, redisOutage(last.cause()), unseen, 0));
             }
-            boolean complete =
-                    answers.size() > redis.size() / 2 && answers.stream().allMatch(Coverage::complete);
-            return Future.succeededFuture(new Coverage(complete, Optional.empty()));
+            Optional<Instant> completeSince = PageMerger.completeOnMajority(
+                    answers.stream().map(Coverage::completeSince).toList(), redis.size());
+            return Future.succeededFuture(new Coverage(completeSince, Optional.empty()));
         });
     }
 
@@ -291,7 +291,7 @@ public final class FleetHistory implements History {
             int total = replayed + query.limit();
             return page.next().isPresent() && total < MAX_EVENTS
                     ? replayWithoutRedis(query.olderThan(page.next().get()), reason, reader, total)
-                    : Future.succeededFuture(new Coverage(/* complete= */ false, page.outage()));
+                    : Future.succeededFuture(new Coverage(Optional.empty(), page.outage()));
         });
     }
 

@@ -55,17 +55,17 @@ public interface History {
         return read(new Query(Optional.empty(), since, Limits.HISTORY_EVENTS, /* skips= */ true))
                 .map(page -> {
                     page.events().forEach(reader);
-                    return new Coverage(page.complete() && page.next().isEmpty(), page.outage());
+                    return new Coverage(page.next().isEmpty() ? page.completeSince() : Optional.empty(), page.outage());
                 });
     }
 
     /**
      * The extent of a replay.
      *
-     * @param complete false if run events may be missing
+     * @param completeSince the time from which no run event is missing; empty if there is no such time
      * @param outage present if the events did not come from Redis
      */
-    record Coverage(boolean complete, Optional<Outage> outage) {}
+    record Coverage(Optional<Instant> completeSince, Optional<Outage> outage) {}
 
     /**
      * Explains why an answer does not cover the whole fleet.

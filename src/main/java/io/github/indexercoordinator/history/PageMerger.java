@@ -18,17 +18,24 @@ import java.util.stream.Stream;
 final class PageMerger {
     private PageMerger() {}
 
-    /**
-     * Merges the pages of Redis servers that each receive every event. An event may have reached only a majority of
-     * them, so the result is complete since the time from which a majority is.
-     */
+    /** Merges the pages of Redis servers that each receive every event. */
     static History.Page ofReplicas(History.Query query, List<History.Page> pages, int servers) {
-        Optional<Instant> completeSince = pages.stream()
-                .flatMap(page -> page.completeSince().stream())
+        List<Optional<Instant>> starts =
+                pages.stream().map(History.Page::completeSince).toList();
+        return merge(query, pages, completeOnMajority(starts, servers));
+    }
+
+    /**
+     * An event may have reached only a majority of the servers, so together they are complete since a majority is.
+     *
+     * @param starts since when each server that responded is complete
+     */
+    static Optional<Instant> completeOnMajority(List<Optional<Instant>> starts, int servers) {
+        return starts.stream()
+                .flatMap(Optional::stream)
                 .sorted()
                 .skip(servers / 2)
                 .findFirst();
-        return merge(query, pages, completeSince);
     }
 
     /** Adds the events that a page lacks. They prove that its source is incomplete up to their time. */

@@ -12,12 +12,15 @@ import org.junit.jupiter.api.Test;
 /** {@code contention} on a real Redis with what nodes leave there. */
 final class ContentionIT extends OneRedis {
     @Test
-    void aFleetThatNobodyAsksIsQuiet() {
+    void anEmptyHistoryIsQuietButIncomplete() {
         assertEquals("""
                 JOB    TRIES  WON  WAITED  SKIPPED  MID-RUN SKIPS  TYPICAL RUN  LONGEST  VERDICT
                 price  0      0    0       0        -              -            -        quiet
                 stock  0      0    0       0        -              -            -        quiet
-                """, done("contention"));
+
+                The data is incomplete: events before TIME may be missing, because Redis is new, has restarted, or has \
+                trimmed or lost them.
+                """, done("contention").replaceFirst("before \\S+Z", "before TIME"));
     }
 
     @Test

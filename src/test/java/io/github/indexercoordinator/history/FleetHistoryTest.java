@@ -53,7 +53,8 @@ final class FleetHistoryTest {
 
             assertThat(page.events()).hasSize(4).allMatch(event -> event.json().containsKey("ofALaterRelease"));
             assertThat(page.complete()).isTrue();
-            assertThat(answer(history.replay(START, replayed::add)).complete()).isTrue();
+            assertThat(answer(history.replay(START, replayed::add)).completeSince())
+                    .contains(Instant.EPOCH);
             assertThat(replayed).hasSize(4);
         }
     }
@@ -61,6 +62,9 @@ final class FleetHistoryTest {
     @Test
     void aMinorityOfRedlockServersIsNotComplete() {
         assertThat(answer(redlock(with(0), DOWN, DOWN).read(ALL)).complete()).isFalse();
+        assertThat(answer(redlock(with(0), DOWN, DOWN).replay(START, event -> {}))
+                        .completeSince())
+                .isEmpty();
     }
 
     @Test

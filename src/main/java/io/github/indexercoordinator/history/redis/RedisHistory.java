@@ -127,7 +127,11 @@ public record RedisHistory(
         };
         Future<Instant> runs = new Walk(names.stream(), since, "", all).from("+");
         Future<Instant> skips = new Walk(names.skips(), since, "", all).from("+");
-        return Future.join(runs, skips).map(both -> new Coverage(!runs.result().isAfter(since), Optional.empty()));
+        Future<Instant> kept = keptSince(names.stream(), since);
+        return Future.join(runs, skips, kept).map(done -> {
+            Instant completeSince = Collections.max(List.of(runs.result(), kept.result()));
+            return new Coverage(Optional.of(completeSince), Optional.empty());
+        });
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.LiveEvent;
 import io.github.indexercoordinator.event.redis.EventNames;
@@ -128,6 +129,19 @@ class RedisHistoryIT {
         assertThat(answer(history.read(new History.Query(Optional.empty(), Instant.ofEpochMilli(1001), 9, true)))
                         .complete())
                 .isTrue();
+    }
+
+    @Test
+    void contentionSaysSinceWhenAnEmptiedServerIsComplete() throws Exception {
+        append(NAMES.stream(), "1000-0", "price", "lock-won");
+        ContentionReading contention = new ContentionReading(List.of(), history, () -> Instant.ofEpochSecond(9));
+
+        assertThat(answer(contention.read(Instant.ofEpochMilli(500))).partial())
+                .singleElement()
+                .asString()
+                .startsWith("events before 1970-01-01T00:00:01Z may be missing");
+        assertThat(answer(contention.read(Instant.ofEpochMilli(1001))).partial())
+                .isEmpty();
     }
 
     @Test
