@@ -5,7 +5,6 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
-import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.json.JsonArray;
@@ -100,7 +99,7 @@ public final class LockJson {
     private static JsonObject run(LastRun run) {
         RunInfo info = run.info();
         return new JsonObject()
-                .put("runId", OwnerToken.runId(run.token()))
+                .put("runId", run.id())
                 .put("node", text(info.node()))
                 .put("fence", run.fence())
                 .put("triggerId", text(info.trigger()))

@@ -66,8 +66,7 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
     /** Whether the job's ledger shows that nothing has started after this run. */
     public boolean isLastInLedger(RecordedRun run) {
         return Optional.ofNullable(locks.get(run.job()))
-                .filter(status ->
-                        OwnerToken.runId(status.ledger().last().token()).equals(run.id()))
+                .filter(status -> status.ledger().last().id().equals(run.id()))
                 .isPresent();
     }
 

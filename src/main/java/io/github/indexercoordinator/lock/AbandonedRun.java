@@ -54,7 +54,7 @@ public record AbandonedRun(
         Optional<AbandonedRun> recorded = ledger.get(FIELD, run.fence()).flatMap(value -> value);
         AbandonedRun abandoned = new AbandonedRun(
                 run.info().node(),
-                OwnerToken.runId(run.token()),
+                run.id(),
                 recorded.map(AbandonedRun::at).orElse(Instant.ofEpochMilli(at)),
                 run.info().startedAt(),
                 ledger.wanted() > run.fence(),

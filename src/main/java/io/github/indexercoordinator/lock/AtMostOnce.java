@@ -51,7 +51,7 @@ public final class AtMostOnce {
 
     /** Settles an interrupted run as a failure at this time, in milliseconds since 1970. Idempotent. */
     public static Ledger abandon(Ledger ledger, LastRun ended, long at) {
-        RunInfo info = ended.info().countedAsFailure(at, OwnerToken.runId(ended.token()));
+        RunInfo info = ended.info().countedAsFailure(at, ended.id());
         LastRun failed = new LastRun(ended.fence(), ended.token(), 0, info.because(ERROR));
         return AbandonedRun.record(ledger, failed, at).ended(failed, /* completed= */ true);
     }

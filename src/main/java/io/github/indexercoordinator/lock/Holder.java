@@ -2,6 +2,7 @@ package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.lock.LockStore.Lock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,9 +37,11 @@ public record Holder(
                         : Optional.empty());
     }
 
-    /** Whether it is the last run in its store's ledger, or in this one. */
-    boolean isRecordedIn(Ledger merged) {
-        return run.isPresent() || owner.equals(merged.last().token());
+    /** Whether none of these holders is the last run in its own store's ledger, or in the merged one. */
+    static boolean noneIsRecorded(List<Holder> holders, Ledger merged) {
+        return holders.stream()
+                .noneMatch(holder -> holder.run.isPresent()
+                        || holder.owner.equals(merged.last().token()));
     }
 
     /** The holder's node; empty for another program, and for a lock that was taken away. */

@@ -20,11 +20,8 @@ public final class Interruptions {
     /** Adds one to the ledger of a grant if its run repeats a run that had started. */
     static Ledger count(Ledger before, Ledger granted) {
         RunInfo previous = before.last().info();
-        boolean repeats = granted.last()
-                        .info()
-                        .previousRun()
-                        .equals(OwnerToken.runId(before.last().token()))
-                && previous.countsAsResult();
+        boolean repeats =
+                granted.last().info().previousRun().equals(before.last().id()) && previous.countsAsResult();
         return repeats && !before.last().token().isEmpty()
                 ? granted.with(FIELD, granted.fence(), of(before) + 1)
                 : granted;

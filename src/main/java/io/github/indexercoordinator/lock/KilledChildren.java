@@ -30,9 +30,7 @@ public record KilledChildren(String node, String runId, Instant since, Instant a
                 .map(KilledChildren::since)
                 .orElse(at);
         return ledger.with(
-                FIELD,
-                run.fence(),
-                new KilledChildren(run.info().node(), OwnerToken.runId(run.token()), since, at, /* cleared= */ false));
+                FIELD, run.fence(), new KilledChildren(run.info().node(), run.id(), since, at, /* cleared= */ false));
     }
 
     /** Records a run that succeeded and left no process behind. Idempotent. */

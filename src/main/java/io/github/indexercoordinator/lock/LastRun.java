@@ -24,6 +24,11 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
     static final String REVOKED = "revoked";
     static final String INTERRUPTED = "interrupted";
 
+    /** The id that names this run in events and in the history. */
+    public String id() {
+        return OwnerToken.runId(token);
+    }
+
     /** The newer one; of two copies of the same run the one that has ended. */
     LastRun join(LastRun other) {
         if (fence != other.fence) {
@@ -52,8 +57,7 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
 
     /** The fields that every event of this run has. */
     public CoordinatorEvent.Run identity(List<String> locks, List<String> stores) {
-        return new CoordinatorEvent.Run(
-                OwnerToken.runId(token), token, fence, present(info.trigger()), info.source(), locks, stores);
+        return new CoordinatorEvent.Run(id(), token, fence, present(info.trigger()), info.source(), locks, stores);
     }
 
     private static Optional<String> present(String text) {
@@ -62,7 +66,7 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
 
     /** This run with its end; its node lives. */
     public LastRun ended(String outcome, String detail, long at) {
-        return new LastRun(fence, token, 0, info.ended(outcome, detail, at, OwnerToken.runId(token)));
+        return new LastRun(fence, token, 0, info.ended(outcome, detail, at, id()));
     }
 
     /** This run, which has failed, with the line of its output that says best why. */
@@ -72,13 +76,12 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
 
     /** This run with its end, which tells nothing of the runs before it: that of {@code exec}. */
     public LastRun over(String outcome, long at) {
-        return new LastRun(fence, token, tries, info.ended(outcome, "", at, OwnerToken.runId(token)));
+        return new LastRun(fence, token, tries, info.ended(outcome, "", at, id()));
     }
 
     /** The end of an {@code exec} that was cancelled between its grant and the start of its command. */
     public LastRun neverStarted(long at) {
-        return new LastRun(
-                fence, token, tries, info.ended(INTERRUPTED, RunInfo.NEVER_STARTED, at, OwnerToken.runId(token)));
+        return new LastRun(fence, token, tries, info.ended(INTERRUPTED, RunInfo.NEVER_STARTED, at, id()));
     }
 
     /** This run did not happen: people are shown the one before it, if that has ended. */
@@ -94,6 +97,6 @@ public record LastRun(long fence, String token, int tries, RunInfo info) {
     }
 
     LastRun revoked(String by, long at) {
-        return new LastRun(fence + 1, "", 0, info.ended(REVOKED, by, at, OwnerToken.runId(token)));
+        return new LastRun(fence + 1, "", 0, info.ended(REVOKED, by, at, id()));
     }
 }

@@ -161,7 +161,7 @@ public record Ledger(
     private boolean hasLostFailuresOf(Ledger known) {
         RunInfo run = last.info();
         boolean failedItself =
-                run.failures().times() > 0 && run.failures().runId().equals(OwnerToken.runId(last.token()));
+                run.failures().times() > 0 && run.failures().runId().equals(last.id());
         if (failedItself || !run.failures().precede(known.last.info().failures())) {
             return false;
         }

@@ -83,7 +83,7 @@ public record LockStatus(
     LockObservation observation() {
         List<Holder> all = holders.values().stream().flatMap(Optional::stream).toList();
         boolean taken = !all.isEmpty();
-        boolean unrecorded = taken && all.stream().noneMatch(holder -> holder.isRecordedIn(ledger));
+        boolean unrecorded = taken && Holder.noneIsRecorded(all, ledger);
         return new LockObservation(taken, unrecorded, /* groupTaken= */ false, clock, Duration.ZERO);
     }
 

@@ -69,7 +69,7 @@ record Obstacles(
 
     /** Whether the job's own lock is taken, and neither a store's ledger nor the merged one records its holder. */
     boolean unrecorded(Ledger merged) {
-        return indexerTaken && holders.stream().noneMatch(holder -> holder.isRecordedIn(merged));
+        return indexerTaken && Holder.noneIsRecorded(holders, merged);
     }
 
     /** The time until all of them have expired, unless they are renewed. */

@@ -110,7 +110,7 @@ public record RunInfo(
                 RunKind.jobSource(by.source()),
                 run.tries() > 0 ? Reason.TAKEOVER : Reason.HANDOFF,
                 attempt + 1,
-                OwnerToken.runId(run.token()),
+                run.id(),
                 node,
                 clock / 1000,
                 "",

@@ -37,7 +37,7 @@ public final class SlotRun {
         if (ledger.fence() > ended.fence()) {
             return ledger;
         }
-        RunInfo info = ended.info().countedAsFailure(at, OwnerToken.runId(ended.token()));
+        RunInfo info = ended.info().countedAsFailure(at, ended.id());
         LastRun failed = new LastRun(ended.fence(), ended.token(), ended.tries(), info.because(ERROR));
         return AbandonedRun.record(ledger, failed, at).ended(failed, /* completed= */ false);
     }

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.lock.LastRun;
-import io.github.indexercoordinator.lock.OwnerToken;
 import java.util.Map;
 
 /** What a run's command finds in its environment. */
@@ -16,7 +15,7 @@ public final class CommandEnvironment {
     public static Map<String, String> of(String indexer, LastRun run, String lockKey) {
         return Map.of(
                 "INDEXER_ID", indexer,
-                "INDEXER_RUN_ID", OwnerToken.runId(run.token()),
+                "INDEXER_RUN_ID", run.id(),
                 "INDEXER_FENCE", Long.toString(run.fence()),
                 "INDEXER_ATTEMPT", Integer.toString(run.info().attempt()),
                 "INDEXER_LOCK_KEY", lockKey,

@@ -14,7 +14,6 @@ import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStore.Announcement;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.Memory;
-import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -68,7 +67,7 @@ final class LeasedWork implements Lease.Listener {
         this.killGrace = killGrace;
         this.host = host;
         this.owner = owner;
-        runId = OwnerToken.runId(grant.run().token());
+        runId = grant.run().id();
         lease = new Lease(lockTerms, grant, host.stores(), memory, host.timers(), host.clock(), host.random(), this);
         connections = new RunConnections(host.database(), host.timers());
     }

@@ -9,7 +9,6 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.LastRun;
-import io.github.indexercoordinator.lock.OwnerToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -152,7 +151,7 @@ public record LockTarget(
     /** A command that runs under these locks, with the caller's directory and standard streams. */
     public GuardedCommand command(LastRun run, List<String> words) {
         return new GuardedCommand(
-                OwnerToken.runId(run.token()),
+                run.id(),
                 words,
                 Optional.empty(),
                 CommandEnvironment.of(named().get(0), run, lockKey),

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.run;
 
 import io.github.indexercoordinator.lock.LastRun;
-import io.github.indexercoordinator.lock.OwnerToken;
 
 /**
  * A run that begins.
@@ -11,7 +10,7 @@ import io.github.indexercoordinator.lock.OwnerToken;
 public record RunStart(String indexer, LastRun run, LastRun before) {
     /** The run's id, {@code 0123456789abcdef}. */
     public String id() {
-        return OwnerToken.runId(run.token());
+        return run.id();
     }
 
     /** Whether it repeats a run that was not finished. */

@@ -57,9 +57,7 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
     static Settlement ofSlotRun(LastRun run, RunOutcome outcome, List<String> dependents) {
         if (!outcome.completed()) {
             return new Settlement(
-                    ledger -> SlotRun.abandon(ledger, run, run.info().endedAt()),
-                    Optional.empty(),
-                    /* abandoned= */ true);
+                    ledger -> SlotRun.abandon(ledger, run, run.info().endedAt()));
         }
         return new Settlement(ledger -> {
             Ledger ended = AbandonedRun.withdraw(ledger, run.fence()).ended(run, /* completed= */ false);
