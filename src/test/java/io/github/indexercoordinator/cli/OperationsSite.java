@@ -54,6 +54,14 @@ final class OperationsSite implements AutoCloseable {
         probe = new RedisProbe(vertx, redis.uri());
     }
 
+    /** A site with the job {@code price}, for which this site's Redis is the second of three Redlock servers. */
+    OperationsSite redlockBetween(RedisProcess first, RedisProcess third) throws Exception {
+        return new OperationsSite(
+                Files.createDirectory(directory.resolve("redlock")),
+                "price: {}",
+                "redis: { topology: redlock, uris: [%s, %s, %s] }".formatted(first.uri(), redis.uri(), third.uri()));
+    }
+
     /** Types a command, in words separated by blanks. */
     Spoken type(String arguments) {
         return Spoken.by(commandLine(), arguments);

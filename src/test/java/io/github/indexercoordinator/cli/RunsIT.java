@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -228,11 +227,7 @@ final class RunsIT extends OneRedis {
         run("aaaa", Instant.now().minusSeconds(60), "succeeded", "");
         try (RedisProcess first = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start();
-                OperationsSite redlock = new OperationsSite(
-                        Files.createDirectory(directory.resolve("redlock")),
-                        "price: {}",
-                        "redis: { topology: redlock, uris: [%s, %s, %s] }"
-                                .formatted(first.uri(), site.redis.uri(), third.uri()))) {
+                OperationsSite redlock = site.redlockBetween(first, third)) {
             assertThat(redlock.type("runs").out()).contains("aaaa");
             first.kill();
             assertThat(redlock.type("runs").out()).contains("aaaa");

@@ -14,7 +14,6 @@ import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -129,11 +128,7 @@ final class StatusIT extends OneRedis {
         site.probe.tell("xadd", "indexer:history:outputs:price", "*", "event", failed, "output", "one\ntwo\n");
         try (RedisProcess first = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start();
-                OperationsSite redlock = new OperationsSite(
-                        Files.createDirectory(directory.resolve("redlock")),
-                        "price: {}",
-                        "redis: { topology: redlock, uris: [%s, %s, %s] }"
-                                .formatted(first.uri(), site.redis.uri(), third.uri()))) {
+                OperationsSite redlock = site.redlockBetween(first, third)) {
             assertThat(redlock.type("status price").out()).contains("price failed", "\n  one\n  two\n");
         }
     }

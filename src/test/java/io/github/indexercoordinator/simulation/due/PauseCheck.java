@@ -16,7 +16,6 @@ final class PauseCheck {
 
     private final World world;
     private final Facts facts;
-    private final Map<String, Order> newest = new HashMap<>();
     /** For each job, the newest order before its last run, and all orders since. */
     private final Map<String, List<Order>> orders = new HashMap<>();
 
@@ -30,7 +29,6 @@ final class PauseCheck {
 
     void paused(String job, Duration length) {
         Order order = new Order(world.now(), world.now() + length.toMillis() * MS);
-        newest.put(job, order);
         orders.computeIfAbsent(job, first -> new ArrayList<>()).add(order);
     }
 
@@ -39,8 +37,12 @@ final class PauseCheck {
     }
 
     boolean isPaused(String job) {
-        Order order = newest.get(job);
-        return order != null && world.now() < order.until();
+        return world.now() < newest(job).until();
+    }
+
+    private Order newest(String job) {
+        List<Order> given = orders.getOrDefault(job, List.of());
+        return given.isEmpty() ? new Order(0, 0) : given.get(given.size() - 1);
     }
 
     /**
@@ -53,15 +55,15 @@ final class PauseCheck {
     }
 
     void started(String job, Host node) {
-        Order order = newest.get(job);
+        Order order = newest(job);
         orders.getOrDefault(job, new ArrayList<>()).removeIf(older -> !older.equals(order));
-        if (order != null && world.now() > order.at() + IN_FLIGHT && world.now() < order.until() - IN_FLIGHT) {
+        if (world.now() > order.at() + IN_FLIGHT && world.now() < order.until() - IN_FLIGHT) {
             violated("run started although the newest order is a pause", job, order, node);
         }
     }
 
     void skippedAsPaused(String job, Host node) {
-        Order order = newest.getOrDefault(job, new Order(0, 0));
+        Order order = newest(job);
         if (world.now() > order.until() + IN_FLIGHT) {
             violated("trigger skipped as paused after the pause had ended", job, order, node);
         }
