@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.contention;
 
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.history.History;
 import io.github.indexercoordinator.history.SkipCount;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -46,8 +46,8 @@ public record ContentionReading(Collection<String> indexers, History history, In
         if (completeSince.isEmpty()) {
             partial.add("events may be missing, because most Redis servers are unreachable");
         } else if (completeSince.get().isAfter(since)) {
-            partial.add("events before " + completeSince.get().truncatedTo(ChronoUnit.SECONDS)
-                    + " may be missing, because Redis is new, has restarted, or has trimmed or lost them");
+            partial.add("events before " + EventJson.timestamp(completeSince.get())
+                    + " may be missing, for example because Redis is new or has restarted");
         }
         long known =
                 stories.stream().mapToLong(story -> Totals.of(story).skipped()).sum();

@@ -26,7 +26,7 @@ final class PageMerger {
     }
 
     /**
-     * An event may have reached only a majority of the servers, so together they are complete since a majority is.
+     * The time from which a majority of the servers is complete. An event may have reached only a majority of them.
      *
      * @param starts since when each server that responded is complete
      */

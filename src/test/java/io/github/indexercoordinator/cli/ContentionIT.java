@@ -18,8 +18,8 @@ final class ContentionIT extends OneRedis {
                 price  0      0    0       0        -              -            -        quiet
                 stock  0      0    0       0        -              -            -        quiet
 
-                The data is incomplete: events before TIME may be missing, because Redis is new, has restarted, or has \
-                trimmed or lost them.
+                The data is incomplete: events before TIME may be missing, for example because Redis is new or has \
+                restarted.
                 """, done("contention").replaceFirst("before \\S+Z", "before TIME"));
     }
 

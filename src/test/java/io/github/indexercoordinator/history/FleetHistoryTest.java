@@ -4,8 +4,10 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.indexercoordinator.contention.ContentionReading;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventId;
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.LiveEvent;
 import io.vertx.core.Future;
 import java.time.Instant;
@@ -44,6 +46,11 @@ final class FleetHistoryTest {
         return new FleetHistory(List.of(servers), Optional.empty(), LedgerHistory.NONE, FleetHistory.Local.NONE);
     }
 
+    private static List<String> contentionGaps(FleetHistory history) {
+        return answer(new ContentionReading(List.of("price"), history, () -> START.plusSeconds(600)).read(START))
+                .partial();
+    }
+
     @Test
     void aRedlockServerThatIsDownOrEmptyHidesNothing() {
         for (History first : List.of(DOWN, with(0), with(0, NEW))) {
@@ -62,9 +69,8 @@ final class FleetHistoryTest {
     @Test
     void aMinorityOfRedlockServersIsNotComplete() {
         assertThat(answer(redlock(with(0), DOWN, DOWN).read(ALL)).complete()).isFalse();
-        assertThat(answer(redlock(with(0), DOWN, DOWN).replay(START, event -> {}))
-                        .completeSince())
-                .isEmpty();
+        assertThat(contentionGaps(redlock(with(0), DOWN, DOWN)))
+                .containsExactly("events may be missing, because most Redis servers are unreachable");
     }
 
     @Test
@@ -76,6 +82,11 @@ final class FleetHistoryTest {
                 .isTrue();
         assertThat(answer(redlock(emptied, DOWN, with(0)).read(ALL)).completeSince())
                 .contains(loss);
+        assertThat(contentionGaps(redlock(emptied, with(0), with(0)))).isEmpty();
+        assertThat(contentionGaps(redlock(emptied, DOWN, with(0))))
+                .singleElement()
+                .asString()
+                .contains(EventJson.timestamp(loss));
     }
 
     @Test

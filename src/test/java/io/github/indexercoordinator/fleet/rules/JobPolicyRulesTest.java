@@ -42,19 +42,22 @@ final class JobPolicyRulesTest {
     @Test
     void startingFleetGivesTheEligibleNodeTimeToJoin() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("nodes: [db1]");
-        JsonObject justStarted =
-                JsonObject.of("startedAt", SnapshotBuilder.NOW.minusSeconds(5).toString());
+        fleet.node("web1", Duration.ZERO, fleet.configuration, startedSecondsAgo(5));
 
-        fleet.node("web1", Duration.ZERO, fleet.configuration, justStarted);
+        fleet.node("web2", Duration.ZERO, fleet.configuration, startedSecondsAgo(34));
+        HealthReport starting = HealthRules.evaluate(fleet.build());
+        assertThat(starting.problems()).map(Problem::quiet).containsExactly(true);
+        assertThat(starting.isResolved(new Problem.Key("no-nodes", "price"))).isFalse();
+
+        fleet.node("web2", Duration.ZERO, fleet.configuration, startedSecondsAgo(35));
         assertThat(HealthRules.evaluate(fleet.build()).problems())
-                .as("web2 has been running for a long time")
                 .map(Problem::quiet)
                 .containsExactly(false);
+    }
 
-        fleet.node("web2", Duration.ZERO, fleet.configuration, justStarted);
-        assertThat(HealthRules.evaluate(fleet.build()).problems())
-                .map(Problem::quiet)
-                .containsExactly(true);
+    private static JsonObject startedSecondsAgo(int seconds) {
+        return JsonObject.of(
+                "startedAt", SnapshotBuilder.NOW.minusSeconds(seconds).toString());
     }
 
     @Test

@@ -139,7 +139,7 @@ class RedisHistoryIT {
         assertThat(answer(contention.read(Instant.ofEpochMilli(500))).partial())
                 .singleElement()
                 .asString()
-                .startsWith("events before 1970-01-01T00:00:01Z may be missing");
+                .startsWith("events before 1970-01-01T00:00:01.001Z may be missing");
         assertThat(answer(contention.read(Instant.ofEpochMilli(1001))).partial())
                 .isEmpty();
     }
