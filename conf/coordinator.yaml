@@ -209,6 +209,7 @@ defaults:
   scheduleZone: UTC
   catchUp: 0s
   retries: []
+  # Jobs, or Magento indexes such as "index:catalog_product_price".
   after: []
   nodes: []
   expectEvery: 0s

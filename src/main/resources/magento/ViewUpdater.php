@@ -74,6 +74,8 @@ final class ViewUpdater
         $predicted = (new PredictedTags($this->shop->database))->of($queue, $from);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from);
         $this->journal->begin($queue->id, $from, $predicted);
+        // The node reads this line and the one with the result (ViewTracker.java).
+        echo "$queue->id: updating\n";
         try {
             // Only rows that are committed before Magento reads the changelog are certain to be indexed.
             $rows = $queue->log->versions($from);
@@ -97,9 +99,10 @@ final class ViewUpdater
         $this->dependencies->indexed($queue, $indexed);
         $queue->record->requeued = 0;
         $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
-        $queue->acknowledge($rows, $to);
+        // Printed before the rows are acknowledged, so that a kill cannot leave an update unreported.
         $seconds = microtime(true) - $started;
         printf("%s: %s indexed in %.1f s\n", $queue->id, self::count(count($indexed), 'change'), $seconds);
+        $queue->acknowledge($rows, $to);
         return true;
     }
 

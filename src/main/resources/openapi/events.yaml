@@ -103,6 +103,10 @@ ReleasedEvent:
     retryInMs: { type: integer, format: int64, description: The delay before the next attempt. }
     killedChildren: { type: boolean, description: Leftover processes were killed. }
     abandoned: { type: boolean, description: The run was interrupted and is not repeated. }
+    indexes:
+      type: array
+      items: { type: string }
+      description: The ids of the Magento indexes that the run changed, even if it then failed. Absent if there are none.
     repaired:
       type: array
       items: { type: string }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Validates the graph that the jobs' {@code after} settings form. */
-record JobDependencies(Values values, Map<String, IndexerSettings> jobs) {
+record JobDependencies(Values values, Map<String, IndexerSettings> jobs, IndexSources sources) {
     private static final int SHOWN_OF_CYCLE = 10;
 
     // What a ledger stores for each parent (besides its name), for its recent triggers, and for each dependent.
@@ -20,23 +21,32 @@ record JobDependencies(Values values, Map<String, IndexerSettings> jobs) {
     private static final int MAX_TRIGGER_IDS = 50;
     private static final int DEPENDENT_BYTES = 19;
 
+    // What a job that changes indexes stores for each index with dependents, besides its name and those dependents.
+    private static final int INDEX_BYTES = 130;
+
     // The rest of a ledger, which grows with failures and pauses.
     private static final int MIN_OTHER_BYTES = 300;
     private static final int MAX_OTHER_BYTES = 6_000;
 
-    /** Reports unknown jobs and cycles. */
+    /** Reports unknown jobs, unknown indexes and cycles. */
     void checkGraph() {
+        Map<String, List<String>> rebuilders = new HashMap<>();
+        jobs.forEach((id, job) -> sources.rebuiltBy(job)
+                .forEach(index -> rebuilders
+                        .computeIfAbsent(index, first -> new ArrayList<>())
+                        .add(id)));
         Set<String> visited = new HashSet<>();
         for (IndexerSettings job : jobs.values()) {
+            IndexSources.indexesBefore(job).forEach(index -> checkIndex(job.id(), index));
             if (visited.add(job.id())) {
-                visit(job, visited);
+                visit(job, visited, rebuilders);
             }
         }
     }
 
     /** A depth-first search without recursion, because a chain can be thousands of jobs long. */
-    private void visit(IndexerSettings start, Set<String> visited) {
-        Deque<Step> stack = new ArrayDeque<>(List.of(new Step(start)));
+    private void visit(IndexerSettings start, Set<String> visited, Map<String, List<String>> rebuilders) {
+        Deque<Step> stack = new ArrayDeque<>(List.of(step(start, rebuilders)));
         Set<String> path = new LinkedHashSet<>(List.of(start.id()));
         while (!stack.isEmpty()) {
             Step step = stack.element();
@@ -53,15 +63,32 @@ record JobDependencies(Values values, Map<String, IndexerSettings> jobs) {
                         step.job(),
                         path.stream().dropWhile(job -> !job.equals(name)).toList());
             } else if (visited.add(name)) {
-                stack.push(new Step(parent));
+                stack.push(step(parent, rebuilders));
                 path.add(name);
             }
         }
     }
 
-    private record Step(String job, Iterator<String> parents) {
-        Step(IndexerSettings job) {
-            this(job.id(), job.policy().after().iterator());
+    private record Step(String job, Iterator<String> parents) {}
+
+    /** An index stands for the jobs that always rebuild it. */
+    private static Step step(IndexerSettings job, Map<String, List<String>> rebuilders) {
+        Set<String> parents = new LinkedHashSet<>(IndexSources.jobsBefore(job));
+        IndexSources.indexesBefore(job).forEach(index -> parents.addAll(rebuilders.getOrDefault(index, List.of())));
+        return new Step(job.id(), parents.iterator());
+    }
+
+    private void checkIndex(String job, String index) {
+        String path = values.origin(job, Schema.AFTER);
+        if (values.get(Schema.MAGENTO_ROOT).isEmpty()) {
+            values.fault(
+                    path,
+                    "the index " + Types.quote(index) + " requires Magento; set magento.root, or name a job instead");
+        } else if (sources.isKnownToLack(index)) {
+            String hint = NearestKey.nearest(index, sources.indexes().stream())
+                    .map(nearest -> "did you mean " + IndexSources.PREFIX + nearest + "?")
+                    .orElse("use an id that bin/magento indexer:info lists");
+            values.fault(path, "unknown Magento index " + Types.quote(index) + "; " + hint);
         }
     }
 
@@ -76,23 +103,48 @@ record JobDependencies(Values values, Map<String, IndexerSettings> jobs) {
         String shown = cycle.size() > SHOWN_OF_CYCLE
                 ? String.join(" after ", cycle.subList(0, SHOWN_OF_CYCLE)) + " … after " + job
                 : String.join(" after ", cycle);
+        boolean hasIndex = cycle.stream()
+                .map(jobs::get)
+                .anyMatch(member ->
+                        member != null && !IndexSources.indexesBefore(member).isEmpty());
+        String note = hasIndex ? ", because an index stands for every job that rebuilds it" : "";
         values.fault(
                 values.origin(job, Schema.AFTER),
-                "forms a cycle (" + shown + " after " + cycle.get(0) + "); remove one of these dependencies");
+                "forms a cycle (" + shown + " after " + cycle.get(0) + ")" + note
+                        + "; remove one of these dependencies");
     }
 
     /** Refuses a job whose dependencies cannot fit into a stored ledger, and warns if they might not. */
     void checkLedgerSizes() {
         Map<String, Integer> dependents = new HashMap<>();
         jobs.values().forEach(job -> job.policy().after().forEach(parent -> dependents.merge(parent, 1, Integer::sum)));
-        jobs.forEach((id, job) -> checkLedgerSize(id, job.policy().after(), dependents.getOrDefault(id, 0)));
+        Set<String> indexJobs = sources.jobs();
+        List<String> followed = dependents.keySet().stream()
+                .filter(entry -> entry.startsWith(IndexSources.PREFIX))
+                .toList();
+        int indexDependents = followed.stream()
+                .mapToInt(entry -> dependents.getOrDefault(entry, 0))
+                .sum();
+        int indexBytes = followed.stream()
+                .mapToInt(entry -> INDEX_BYTES + 2 * entry.length())
+                .sum();
+        jobs.forEach((id, job) -> {
+            List<String> parents = new ArrayList<>(IndexSources.jobsBefore(job));
+            if (!IndexSources.indexesBefore(job).isEmpty()) {
+                parents.addAll(indexJobs);
+            }
+            boolean changesIndexes = indexJobs.contains(id);
+            int all = dependents.getOrDefault(id, 0) + (changesIndexes ? indexDependents : 0);
+            checkLedgerSize(id, parents, all, changesIndexes ? indexBytes : 0);
+        });
     }
 
-    private void checkLedgerSize(String job, List<String> parents, int dependents) {
+    private void checkLedgerSize(String job, List<String> parents, int dependents, int indexBytes) {
         int bytes =
                 parents.stream().mapToInt(name -> PARENT_BYTES + name.length()).sum()
                         + Math.min(parents.size(), MAX_TRIGGER_IDS) * TRIGGER_ID_BYTES
-                        + dependents * DEPENDENT_BYTES;
+                        + dependents * DEPENDENT_BYTES
+                        + indexBytes;
         if (bytes + MAX_OTHER_BYTES <= Limits.LEDGER_BYTES) {
             return;
         }

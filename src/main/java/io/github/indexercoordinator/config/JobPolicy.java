@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param waitForChildren how long child processes may continue under the lock after the main process exits by itself
  * @param retries the delay before each further attempt after a failure
  * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
- * @param after the jobs whose success triggers this job; all exist, and they form no cycle
+ * @param after the jobs whose success triggers this job, and {@code index:NAME} for each Magento index whose change
+ *     does; all exist, and they form no cycle
  * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
  * @param ping the URL of an external monitor, or {@link Secret#NONE}
  * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs

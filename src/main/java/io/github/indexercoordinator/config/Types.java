@@ -106,6 +106,16 @@ final class Types {
                         "be a name of 1 to 64 letters, digits, '.', '_' or '-', or a list of names");
     }
 
+    /** Job names and {@code index:NAME}s. */
+    static ValueType<List<String>> dependencies(String pattern) {
+        return new ValueType<>(ValueType.Form.COMMA_SEPARATED, Types::names, String::valueOf)
+                .where(
+                        names -> names.stream()
+                                .allMatch(name -> name.matches("(" + IndexSources.PREFIX + ")?" + pattern)),
+                        "be a name of 1 to 64 letters, digits, '.', '_' or '-', or a list of names;"
+                                + " name a Magento index as \"index:NAME\"");
+    }
+
     private static List<String> names(Given given) throws UnfitException {
         List<String> names = oneOrMany(given);
         return names.stream().distinct().sorted().toList();

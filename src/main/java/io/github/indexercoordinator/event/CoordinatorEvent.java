@@ -141,6 +141,7 @@ public sealed interface CoordinatorEvent {
      * @param killedChildren whether leftover child processes were killed
      * @param retryIn the delay before the next attempt; empty if no retry follows
      * @param abandoned whether the run was interrupted and will not be repeated
+     * @param indexes the ids of the Magento indexes that the run has changed, whatever its outcome
      */
     record Released(
             String indexerId,
@@ -155,13 +156,15 @@ public sealed interface CoordinatorEvent {
             Optional<String> outputTail,
             boolean killedChildren,
             Optional<Duration> retryIn,
-            boolean abandoned)
+            boolean abandoned,
+            List<String> indexes)
             implements OfIndexer {
         public Released {
             repaired = List.copyOf(repaired);
+            indexes = List.copyOf(indexes);
         }
 
-        /** A release without killed children or a follow-up. */
+        /** A release without killed children, a follow-up or changed indexes. */
         public Released(
                 String indexerId,
                 Instant at,
@@ -186,7 +189,8 @@ public sealed interface CoordinatorEvent {
                     outputTail,
                     /* killedChildren= */ false,
                     Optional.empty(),
-                    /* abandoned= */ false);
+                    /* abandoned= */ false,
+                    List.of());
         }
 
         public boolean succeeded() {

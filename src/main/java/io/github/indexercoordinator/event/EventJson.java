@@ -125,6 +125,9 @@ public record EventJson(String node) {
         if (released.abandoned()) {
             json.put("abandoned", true);
         }
+        if (!released.indexes().isEmpty()) {
+            json.put("indexes", new JsonArray(released.indexes()));
+        }
         return released.repaired().isEmpty() ? json : json.put("repaired", new JsonArray(released.repaired()));
     }
 

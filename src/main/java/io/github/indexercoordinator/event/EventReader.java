@@ -111,7 +111,8 @@ public final class EventReader {
                 optional("outputTail"),
                 flag("killedChildren"),
                 optionalDuration("retryInMs"),
-                flag("abandoned"));
+                flag("abandoned"),
+                texts("indexes"));
     }
 
     private LockRevoked revoked(String job, Instant at) {

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * What a job needs to know about the other jobs on its node and the other nodes of the fleet. Thread-safe.
  *
- * @param dependentsOf the jobs that currently name a job in {@code after}
+ * @param dependentsOf the jobs that currently name a job, or {@code index:NAME}, in {@code after}
  * @param liveNodes reads the names of the nodes that are up; fails if they are unknown
  * @param recentNodes the nodes that were up at the last health check, without a read
  * @param nodesWithAllStores those of them that reported no lock store as down

@@ -290,10 +290,26 @@ final class Run implements Lease.Listener {
     /** Nothing of its commands is alive. From here on the lease is not renewed, and nothing is waited for longer than it lasts. */
     private void finish() {
         close();
-        work.finish().onSuccess(safe -> release());
+        work.finish().compose(safe -> indexChanges()).onSuccess(this::release);
     }
 
-    private void release() {
+    /** A slow answer must leave time to release the locks before the lease expires. Never fails. */
+    private Future<IndexChanges> indexChanges() {
+        Future<IndexChanges> asked = plan.indexChanges();
+        if (asked.succeeded()) {
+            return asked;
+        }
+        Promise<IndexChanges> answer = Promise.promise();
+        Duration patience = left().isNegative() ? Duration.ZERO : left().dividedBy(2);
+        Timers.Timer limit = timers.after(patience, () -> answer.tryComplete(IndexChanges.NONE));
+        host.onContext(asked, changes -> {
+            limit.cancel();
+            answer.tryComplete(changes.succeeded() ? changes.result() : IndexChanges.NONE);
+        });
+        return answer.future();
+    }
+
+    private void release(IndexChanges indexes) {
         resources.outputs().close(start.id());
         RunOutcome outcome = outcome();
         CoordinatorEvent.Released result = events.released(
@@ -311,7 +327,8 @@ final class Run implements Lease.Listener {
         long now = resources.wallClock().millis();
         LastRun end = guardFailed ? run().execEnded(outcome, now) : run().ended(outcome, detail, now);
         LastRun ended = outcome.completed() && !outcome.succeeded() ? end.withError(why(outcome)) : end;
-        Settlement settlement = settle(ended, outcome);
+        Settlement settlement =
+                settle(ended, outcome).with(indexes, ended, resources.peers().dependentsOf());
         CoordinatorEvent event = settlement.addTo(result);
         work.release(ended, settlement.change(), events.announcement(run(), event))
                 .onSuccess(announced -> {

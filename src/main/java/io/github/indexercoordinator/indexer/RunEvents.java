@@ -73,7 +73,8 @@ public final class RunEvents implements LockTerms.EventFactory {
                 outputTail,
                 killedChildren,
                 Optional.empty(),
-                /* abandoned= */ false);
+                /* abandoned= */ false,
+                List.of());
     }
 
     CoordinatorEvent renewed(LastRun run, List<String> stores, Duration left) {

@@ -18,6 +18,11 @@ public interface RunPlan {
     /** The present command has ended by itself, and nothing of it is alive. */
     Future<Next> ended(int exitCode);
 
+    /** Called once, when no command is alive any more. Unlike {@link #ended}, it also follows a stop or a timeout. */
+    default Future<IndexChanges> indexChanges() {
+        return Future.succeededFuture(IndexChanges.NONE);
+    }
+
     /** What is to be done now. */
     sealed interface Next {
         /**

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.lock.SlotRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -21,8 +22,13 @@ import java.util.function.UnaryOperator;
  * @param change applies it to a ledger; idempotent
  * @param retryIn the delay before the retry, if one follows
  * @param abandoned whether an interrupted run will not be repeated
+ * @param indexes the Magento indexes that the run has changed
  */
-record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, boolean abandoned) {
+record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, boolean abandoned, List<String> indexes) {
+    private Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, boolean abandoned) {
+        this(change, retryIn, abandoned, List.of());
+    }
+
     private Settlement(UnaryOperator<Ledger> change) {
         this(change, Optional.empty(), /* abandoned= */ false);
     }
@@ -70,6 +76,16 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
         return AbandonedRun.withdraw(ledger, run.fence()).ended(run, /* completed= */ true);
     }
 
+    /** Changed indexes count whatever the run's outcome is. */
+    Settlement with(IndexChanges changes, LastRun run, Function<String, List<String>> dependentsOf) {
+        UnaryOperator<Ledger> recorder = changes.recorder(run.fence(), dependentsOf);
+        return new Settlement(
+                ledger -> recorder.apply(change.apply(ledger)),
+                retryIn,
+                abandoned,
+                changes.changed().stream().sorted().toList());
+    }
+
     Released addTo(Released event) {
         return new Released(
                 event.indexerId(),
@@ -84,6 +100,7 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
                 event.outputTail(),
                 event.killedChildren(),
                 retryIn,
-                abandoned);
+                abandoned,
+                indexes);
     }
 }

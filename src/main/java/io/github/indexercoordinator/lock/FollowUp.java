@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -10,12 +11,17 @@ import java.util.function.Function;
  * takes effect once, however many nodes send it and however late it arrives. It always asks for a new run, even with
  * {@code whenBusy: skip}.
  *
- * @param cause {@code retry}, {@code catch-up} or {@code after:JOB}; also the source of the trigger
- * @param position orders the follow-ups of one cause: a fencing token, or a slot in µs since 1970
+ * @param cause {@code retry}, {@code catch-up}, {@code after:JOB} or {@code after:index:NAME}; also the trigger's source
+ * @param position orders the follow-ups of one sequence: a fencing token, or a slot in µs since 1970
+ * @param sequence names the follow-ups whose positions can be compared; usually the cause
  */
-public record FollowUp(String cause, long position) {
+public record FollowUp(String cause, long position, String sequence) {
     private static final String RETRY = TriggerOrigin.RETRY.source();
     private static final String AFTER = "after:";
+
+    public FollowUp(String cause, long position) {
+        this(cause, position, cause);
+    }
 
     public static FollowUp retryOf(long failedFence) {
         return new FollowUp(RETRY, failedFence);
@@ -23,6 +29,11 @@ public record FollowUp(String cause, long position) {
 
     public static FollowUp after(String job, long succeededFence) {
         return new FollowUp(AFTER + job, succeededFence);
+    }
+
+    /** Several jobs change an index, and only the fencing tokens of one job are ordered. */
+    public static FollowUp afterIndex(String index, String job, long fence) {
+        return new FollowUp(AFTER + IndexSources.PREFIX + index, fence, "indexes:" + job);
     }
 
     public static FollowUp catchUpOf(Instant slot) {
@@ -49,6 +60,6 @@ public record FollowUp(String cause, long position) {
     }
 
     private LedgerField<JsonObject> cursor() {
-        return new LedgerField<>("accepted:" + cause, Function.identity(), Function.identity());
+        return new LedgerField<>("accepted:" + sequence, Function.identity(), Function.identity());
     }
 }

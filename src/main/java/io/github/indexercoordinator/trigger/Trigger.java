@@ -53,14 +53,17 @@ public record Trigger(String job, Optional<String> id, String source, boolean br
                 json.getString("source"),
                 json.getBoolean("broadcast", false),
                 Optional.ofNullable(json.getLong("followUp"))
-                        .map(position -> new FollowUp(json.getString("source"), position)));
+                        .map(position -> new FollowUp(
+                                json.getString("source"),
+                                position,
+                                json.getString("sequence", json.getString("source")))));
     }
 
     /** The trigger as a message between verticles. */
     public JsonObject toJson() {
         JsonObject json =
                 new JsonObject().put("indexer", job).put("id", id.orElse(null)).put("source", source);
-        followUp.ifPresent(derived -> json.put("followUp", derived.position()));
+        followUp.ifPresent(derived -> json.put("followUp", derived.position()).put("sequence", derived.sequence()));
         return broadcast ? json.put("broadcast", true) : json;
     }
 

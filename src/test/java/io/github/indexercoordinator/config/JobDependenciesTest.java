@@ -3,13 +3,21 @@ package io.github.indexercoordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JobDependenciesTest {
+    private static final String SHOP = "magento: { root: . }\nindexers:\n";
+
     @TempDir
     Path folder;
 
@@ -52,6 +60,73 @@ class JobDependenciesTest {
                 .singleElement()
                 .asString()
                 .contains("indexers.first", "900");
+    }
+
+    @Test
+    void anIndexNeedsMagento() {
+        assertThat(new LoadedConfiguration(folder).faultsOf("indexers: { warm: { after: ['index:price'] } }"))
+                .singleElement()
+                .asString()
+                .contains("indexers.warm.after", "index \"price\"", "set magento.root");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "index:prise, did you mean index:price?",
+        "index:something_else, bin/magento indexer:info",
+        "index:, name a Magento index as",
+        "view:price, name a Magento index as"
+    })
+    void anUnknownIndexIsRefused(String entry, String advice) {
+        assertThat(shop().faultsOf(SHOP + "  warm: { command: [warm], after: ['" + entry + "'] }"))
+                .singleElement()
+                .asString()
+                .contains("indexers.warm.after", advice);
+    }
+
+    @Test
+    void anIndexNeedsNoJobOfItsOwn() {
+        String yaml = SHOP + "  warm: { command: [warm], after: ['index:search'] }";
+
+        assertThat(shop().indexer("warm", yaml).policy().after()).containsExactly("index:search");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  price: { after: ['index:search'] }",
+                "  all: { command: [sh, -c, 'bin/magento indexer:reindex >log'], after: ['index:price'] }",
+                "  price: { after: [warm] }\n  warm: { command: [warm], after: ['index:search'] }"
+            })
+    void aJobCannotFollowAnIndexThatItCausesToBeRebuilt(String jobs) {
+        assertThat(shop().faultsOf(SHOP + jobs))
+                .singleElement()
+                .asString()
+                .contains("forms a cycle", "every job that rebuilds it");
+    }
+
+    @Test
+    void tooManyDependentsOfAnIndexAreRefused() {
+        String jobs = repeat(900, i -> "  j" + i + ": { command: [warm], after: 'index:search' }\n");
+
+        assertThat(shop().faultsOf(SHOP + "  price: {}\n" + jobs))
+                .singleElement()
+                .asString()
+                .contains("indexers.price", "900");
+    }
+
+    private LoadedConfiguration shop() {
+        return new LoadedConfiguration(
+                folder,
+                (root, discover) -> new Installation(
+                        root.resolve("env.php"),
+                        Optional.empty(),
+                        "",
+                        List.of(),
+                        List.of("bin/magento"),
+                        Map.of(),
+                        Map.of("price", List.of("price", "search"), "search", List.of("search")),
+                        List.of()));
     }
 
     private static String chain(String last) {

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.PhpShop;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class IndexCronIT {
     private static final String PRICE = "catalog_product_price";
     private static final String CRON = "index_cron";
+    private static final String WARMER = "  warm: { command: [sh, -c, 'echo warm >> var/trace'], after: ['index:%s'] }";
 
     private final RedisProcess redis = new RedisProcess();
     private final List<Node> nodes = new ArrayList<>();
@@ -67,10 +69,14 @@ final class IndexCronIT {
 
     @CanIgnoreReturnValue
     private Node start(String name) throws Exception {
+        return start(name, "");
+    }
+
+    private Node start(String name, String more) throws Exception {
         MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", shop.root(), false);
         Node node =
                 Node.withProcesses(new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> name, installations)
-                        .load(configure(name, "")));
+                        .load(configure(name, more)));
         nodes.add(node);
         node.deploy();
         node.awaitReady();
@@ -98,6 +104,40 @@ final class IndexCronIT {
                 .containsOnlyOnce("cron/index/indexer_update_all_views")
                 .doesNotContain("cron/index/indexer_clean_all_changelogs");
         assertThat(node.http("GET", "/api/history").body()).doesNotContain("changelog");
+    }
+
+    @Test
+    void viewUpdateIsListedAndItsDependentRunsAfterTheNextScheduledRun() throws Exception {
+        Node node = start("web1", WARMER.formatted("customer_grid"));
+        shop.change("grid_view", 7);
+        assertThat(node.events().first("released", CRON).getJsonArray("indexes"))
+                .containsExactly("customer_grid");
+
+        node.request(CRON, "minute");
+
+        assertThat(node.events().first("released", "warm").getString("source")).isEqualTo("after:index:customer_grid");
+        assertThat(shop.trace()).containsSubsequence("cron/index/indexer_clean_all_changelogs", "warm");
+    }
+
+    @Test
+    void rebuildOfAnInvalidIndexIsListedAndFollowedAlthoughItsRunFails() throws Exception {
+        shop.setStatus(PRICE, "invalid");
+        shop.setStatus("cataloginventory_stock", "invalid");
+        shop.set("fault-rebuild-" + PRICE, "always-throw");
+        Node node = start("web1", WARMER.formatted("cataloginventory_stock"));
+        node.request(CRON, "minute");
+
+        assertThat(node.events().first("released", "warm").getString("source"))
+                .isEqualTo("after:index:cataloginventory_stock");
+        assertThat(shop.trace()).containsSubsequence("purge all_cataloginventory_stock", "warm");
+        eventually(
+                "the failed run lists the index",
+                () -> new JsonObject(node.http("GET", "/api/history").body())
+                        .getJsonArray("events").stream()
+                                .map(JsonObject.class::cast)
+                                .anyMatch(event -> "failed".equals(event.getString("outcome"))
+                                        && event.getJsonArray("indexes", JsonArray.of())
+                                                .contains("cataloginventory_stock")));
     }
 
     @Test
@@ -156,7 +196,9 @@ final class IndexCronIT {
         shop.change(PRICE, 2);
         Node node = start("web1");
         node.request(PRICE, "reindex");
-        assertThat(node.events().first("released", PRICE).getString("outcome")).isEqualTo("succeeded");
+        JsonObject released = node.events().first("released", PRICE);
+        assertThat(released.getString("outcome")).isEqualTo("succeeded");
+        assertThat(released.getJsonArray("indexes")).containsExactly(PRICE, "catalogsearch_fulltext");
         shop.change(PRICE, 3);
         awaitTrace("purge cat_p_3");
         assertThat(shop.trace()).filteredOn(line -> line.startsWith("index ")).containsExactly("index " + PRICE + " 3");

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.event;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
@@ -96,6 +97,18 @@ class EventJsonTest {
         assertEquals(null, json.write(stopped).getInteger("exitCode"));
         assertEquals(
                 new JsonArray().add("price").add("stock"), json.write(stopped).getJsonArray("repaired"));
+    }
+
+    @Test
+    void changedIndexesAreWrittenAndReadOnlyIfThereAreAny() {
+        JsonObject written = json.write(SampleEvents.released());
+        assertThat(written.fieldNames()).doesNotContain("indexes");
+
+        written.put("indexes", JsonArray.of("price", "search"));
+        Released read = EventReader.read(written, Released.class).orElseThrow();
+
+        assertThat(read.indexes()).containsExactly("price", "search");
+        assertThat(json.write(read)).isEqualTo(written);
     }
 
     private static Arguments ofPrice(CoordinatorEvent event, String details) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.InstallationException;
+import io.github.indexercoordinator.config.Installations;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Nodes with the real job and follow-up logic on one in-memory store, under virtual time that starts at 01:00 UTC. They
@@ -62,8 +64,21 @@ public final class VirtualFleet {
     private final AtomicInteger tokens = new AtomicInteger();
     private final Random random = new Random(1);
     private final Path folder;
+    private final Installations installations;
+    private final Function<Configuration, RunPlans> plans;
 
     public VirtualFleet(Path folder) {
+        this(
+                folder,
+                (root, discover) -> {
+                    throw new InstallationException("there is no Magento in this test");
+                },
+                configuration -> RunPlans.ONE_COMMAND);
+    }
+
+    public VirtualFleet(Path folder, Installations installations, Function<Configuration, RunPlans> plans) {
+        this.installations = installations;
+        this.plans = plans;
         this.folder = folder;
         launcher.working(commands::add);
     }
@@ -82,10 +97,7 @@ public final class VirtualFleet {
     }
 
     private Configuration load(Path file, String name) throws Exception {
-        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, (root, discover) -> {
-                    throw new InstallationException("there is no Magento in this test");
-                })
-                .load(file);
+        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, installations).load(file);
     }
 
     /** None of the node's timers fires any more. */
@@ -194,7 +206,7 @@ public final class VirtualFleet {
                             this,
                             wallClock,
                             Duration.ofSeconds(1))
-                    .watch(configuration.indexers().values());
+                    .watch(configuration);
         }
 
         JobWorker job(String id) {
@@ -235,7 +247,7 @@ public final class VirtualFleet {
                     new RunOutputs(time),
                     line -> line,
                     Optional.empty(),
-                    RunPlans.ONE_COMMAND,
+                    plans.apply(configuration),
                     JobPeers.of(
                             new LiveConfiguration(configuration),
                             () -> Future.succeededFuture(List.copyOf(nodes.keySet())),

@@ -6,9 +6,11 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
-/** Triggers a job once for each success of a job in its {@code after} list. */
+/** Triggers a job once for each success of a job, or change of an index, in its {@code after} list. */
 final class AfterRule {
     /** Longer than a pause, but shorter than Redis keeps the ledger that shows the success was already followed. */
     private static final Duration MAX_AGE = Duration.ofDays(14);
@@ -17,14 +19,29 @@ final class AfterRule {
 
     static Optional<Trigger> due(LockStatus dependent, LockStatus upstream) {
         return Dependents.lastSuccessFence(upstream.ledger(), dependent.name())
-                .filter(fence -> upstream.clockMicros() - fence < MAX_AGE.toMillis() * 1000)
                 .map(fence -> FollowUp.after(upstream.name(), fence))
+                .flatMap(followUp -> trigger(dependent, upstream, followUp));
+    }
+
+    /** One trigger covers all of these indexes that the upstream job has changed. */
+    static Optional<Trigger> dueForIndexes(LockStatus dependent, LockStatus upstream, List<String> indexes) {
+        return indexes.stream()
+                .flatMap(index -> Dependents.lastIndexedFence(upstream.ledger(), index, dependent.name())
+                        .map(fence -> FollowUp.afterIndex(index, upstream.name(), fence))
+                        .stream())
+                .max(Comparator.comparingLong(FollowUp::position))
+                .flatMap(followUp -> trigger(dependent, upstream, followUp));
+    }
+
+    private static Optional<Trigger> trigger(LockStatus dependent, LockStatus upstream, FollowUp candidate) {
+        return Optional.of(candidate)
+                .filter(followUp -> upstream.clockMicros() - followUp.position() < MAX_AGE.toMillis() * 1000)
                 .filter(followUp -> followUp.neededIn(dependent.ledger()))
                 .map(followUp -> Trigger.ofFollowUp(dependent.name(), id(followUp), followUp));
     }
 
     /** Hashes the job's name, which may be longer than a trigger id. */
     private static String id(FollowUp followUp) {
-        return "after-" + TriggerRequest.key(followUp.cause() + "@" + followUp.position());
+        return "after-" + TriggerRequest.key(followUp.sequence() + "@" + followUp.position());
     }
 }

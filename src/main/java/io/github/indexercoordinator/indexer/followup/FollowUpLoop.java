@@ -2,9 +2,12 @@ package io.github.indexercoordinator.indexer.followup;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.store.LedgerCache;
@@ -27,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,11 +58,20 @@ public final class FollowUpLoop {
 
     private final Map<String, Timers.Timer> retryTimers = new HashMap<>();
     private Optional<Timers.Timer> nextPoll = Optional.empty();
+
+    /** The jobs that can change Magento's indexes. */
+    private Set<String> indexJobs = Set.of();
+
     private boolean checking;
     private boolean stopped;
 
     /** @param polled stays true after a reload, because a run that started before it can still store a retry */
-    private record WatchedJob(JobPolicy policy, Optional<CatchUpRule> catchUp, boolean polled) {}
+    private record WatchedJob(
+            JobPolicy policy,
+            List<String> upstreamJobs,
+            List<String> indexes,
+            Optional<CatchUpRule> catchUp,
+            boolean polled) {}
 
     public FollowUpLoop(
             String node,
@@ -78,6 +91,12 @@ public final class FollowUpLoop {
     }
 
     /** Replaces the set of jobs. Each old and new job is checked once, for state from an earlier configuration. */
+    public void watch(Configuration configuration) {
+        indexJobs = IndexSources.of(configuration).jobs();
+        watch(configuration.indexers().values());
+    }
+
+    /** The same for jobs that follow no index. */
     public void watch(Collection<IndexerSettings> current) {
         Map<String, WatchedJob> previous = new LinkedHashMap<>(jobs);
         jobs.clear();
@@ -90,7 +109,12 @@ public final class FollowUpLoop {
                     || !policy.after().isEmpty();
             jobs.put(
                     settings.id(),
-                    new WatchedJob(policy, catchUp, hasFollowUps || (before != null && before.polled())));
+                    new WatchedJob(
+                            policy,
+                            IndexSources.jobsBefore(settings),
+                            IndexSources.indexesBefore(settings),
+                            catchUp,
+                            hasFollowUps || (before != null && before.polled())));
         }
         due.addAll(jobs.keySet());
         due.addAll(previous.keySet());
@@ -99,9 +123,13 @@ public final class FollowUpLoop {
 
     /** Checks the jobs that a finished run may have given a follow-up. */
     public void onReleased(Released run) {
+        // A scheduled run that changes nothing can still complete the updates of earlier runs.
+        boolean mayHaveIndexed = indexJobs.contains(run.indexerId())
+                && TriggerOrigin.of(run.run().source()) != TriggerOrigin.CHANGELOG;
         jobs.forEach((id, job) -> {
             boolean retried = run.retryIn().isPresent() && id.equals(run.indexerId());
-            if (retried || (run.succeeded() && job.policy().after().contains(run.indexerId()))) {
+            boolean indexed = mayHaveIndexed && !job.indexes().isEmpty();
+            if (retried || indexed || (run.succeeded() && job.policy().after().contains(run.indexerId()))) {
                 due.add(id);
             }
         });
@@ -139,11 +167,15 @@ public final class FollowUpLoop {
 
     private Set<String> withUpstreamJobs(List<String> ids) {
         Set<String> names = new LinkedHashSet<>(ids);
-        ids.stream()
-                .map(jobs::get)
-                .filter(Objects::nonNull)
-                .forEach(job -> names.addAll(job.policy().after()));
+        ids.stream().map(jobs::get).filter(Objects::nonNull).forEach(job -> {
+            names.addAll(job.upstreamJobs());
+            names.addAll(indexJobsOf(job));
+        });
         return names;
+    }
+
+    private Set<String> indexJobsOf(WatchedJob job) {
+        return job.indexes().isEmpty() ? Set.of() : indexJobs;
     }
 
     /** Sends all triggers first. Baselines are then written one at a time, to bound the load on the stores. */
@@ -187,13 +219,20 @@ public final class FollowUpLoop {
                     .map(RetryRule.Planned::trigger)
                     .ifPresent(triggers);
             job.catchUp().flatMap(rule -> rule.due(status, now)).ifPresent(triggers);
-            // An upstream job is missing if a reload added it during the read. The reload causes another check.
-            job.policy().after().stream()
-                    .map(entries::get)
-                    .filter(upstream -> upstream != null && upstream.status().succeeded())
-                    .forEach(upstream ->
-                            AfterRule.due(status, upstream.status().result()).ifPresent(triggers));
+            statuses(job.upstreamJobs(), entries)
+                    .forEach(upstream -> AfterRule.due(status, upstream).ifPresent(triggers));
+            statuses(indexJobsOf(job), entries)
+                    .forEach(upstream -> AfterRule.dueForIndexes(status, upstream, job.indexes())
+                            .ifPresent(triggers));
         }
+    }
+
+    /** A job is missing if a reload added it during the read. The reload causes another check. */
+    private static Stream<LockStatus> statuses(Collection<String> ids, Map<String, Entry> entries) {
+        return ids.stream()
+                .map(entries::get)
+                .filter(entry -> entry != null && entry.status().succeeded())
+                .map(entry -> entry.status().result());
     }
 
     private void checkFailed(String id, Throwable cause) {

@@ -58,9 +58,8 @@ public final class FollowUpVerticle extends VerticleBase {
                 wallClock,
                 receivesEvents ? POLL_INTERVAL : POLL_INTERVAL_WITHOUT_EVENTS);
         loop = started;
-        live.onChange(next ->
-                context.runOnContext(hop -> started.watch(next.indexers().values())));
-        started.watch(live.jobs().values());
+        live.onChange(next -> context.runOnContext(hop -> started.watch(next)));
+        started.watch(live.current());
         return Future.succeededFuture();
     }
 

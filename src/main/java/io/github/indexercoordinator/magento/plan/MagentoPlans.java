@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.RunPlan;
@@ -7,7 +8,9 @@ import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunStart;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,17 +36,44 @@ public record MagentoPlans(
         IndexerStates states = database.<IndexerStates>map(
                         shop -> new StatesInDatabase(shop.withViews(current.views())))
                 .orElse(IndexerStates.UNKNOWN);
+        IndexSources sources = IndexSources.of(current.configuration());
         if (settings.updatesViews()) {
-            return new ViewsPlan(
+            RunPlan plan = new ViewsPlan(
                     run, settings.command(), current.indexers(), current.backlogLimits(), states, reported);
+            Map<String, String> views = new HashMap<>(current.views());
+            sources.indexes().forEach(index -> views.putIfAbsent(index, index));
+            return new ViewTracker(plan, run, views);
         }
         if (settings.runsExtensionJobs()) {
             return new ExtensionJobsPlan(settings.command());
         }
-        return ReindexCommand.in(settings.command())
+        RunPlan plan = ReindexCommand.in(settings.command())
                 .map(command -> reindex(run, settings, command, current, states))
                 .orElseGet(
                         () -> RunPlan.of(settings.command(), settings.policy().successCodes()));
+        return rebuildScope(run, settings, current, sources)
+                .<RunPlan>map(scope -> new RebuildTracker(plan, states, scope))
+                .orElse(plan);
+    }
+
+    /** Empty for a job that rebuilds no index. */
+    private static Optional<RebuildTracker.Scope> rebuildScope(
+            RunStart run, IndexerSettings settings, ShopJobs current, IndexSources sources) {
+        if (IndexSources.runsIndexCronGroup(settings)) {
+            return Optional.of(new RebuildTracker.Scope(sources.indexes(), Set.of(), run.repeats()));
+        }
+        Set<String> always = sources.rebuiltBy(settings);
+        if (always.isEmpty()) {
+            return Optional.empty();
+        }
+        // Invalid indexes of the job's group can be rebuilt too.
+        Set<String> possible = new TreeSet<>(current.related(settings.id()));
+        possible.retainAll(sources.indexes());
+        possible.addAll(always);
+        return Optional.of(
+                run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED
+                        ? new RebuildTracker.Scope(possible, possible, run.repeats())
+                        : new RebuildTracker.Scope(possible, always, /* resumes= */ false));
     }
 
     private RunPlan reindex(

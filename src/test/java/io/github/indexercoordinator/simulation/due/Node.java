@@ -143,7 +143,7 @@ final class Node {
 
     void start() {
         live.jobs().values().forEach(this::startWorker);
-        followUps.watch(live.jobs().values());
+        followUps.watch(live.current());
         monitorRegularly();
     }
 
@@ -172,7 +172,7 @@ final class Node {
             }
         }
         live.replace(next);
-        followUps.watch(next.indexers().values());
+        followUps.watch(next);
         requestRound();
     }
 

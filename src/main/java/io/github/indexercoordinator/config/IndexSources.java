@@ -1,0 +1,97 @@
+package io.github.indexercoordinator.config;
+
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Relates Magento's indexes, which {@code after} names as {@code index:NAME}, to the jobs that change them. */
+public final class IndexSources {
+    /** Marks an entry of {@code after} as an index. A job's name cannot contain a colon. */
+    public static final String PREFIX = "index:";
+
+    private static final String REINDEX = "indexer:reindex";
+    private static final Pattern INDEX_CRON_GROUP = Pattern.compile("cron:run .*--group[= ]index( |$)");
+
+    private final Collection<IndexerSettings> jobs;
+    /** By index, what Magento rebuilds along with it, including the index itself. */
+    private final Map<String, List<String>> rebuilds = new TreeMap<>();
+
+    private final boolean declared;
+
+    IndexSources(Optional<MagentoSettings> magento, Collection<IndexerSettings> configured) {
+        jobs = magento.isPresent() ? configured : List.of();
+        declared = magento.filter(shop -> !shop.reindexes().isEmpty()).isPresent();
+        // Magento can have indexers that no indexer.xml declares, and those files can be unreadable.
+        jobs.stream()
+                .filter(job -> job.command().containsAll(List.of(REINDEX, job.id())))
+                .forEach(job -> rebuilds.put(job.id(), List.of(job.id())));
+        magento.ifPresent(shop -> rebuilds.putAll(shop.reindexes()));
+    }
+
+    public static IndexSources of(Configuration configuration) {
+        return new IndexSources(
+                configuration.magento(), configuration.indexers().values());
+    }
+
+    /** The jobs in a job's {@code after}. */
+    public static List<String> jobsBefore(IndexerSettings job) {
+        return job.policy().after().stream()
+                .filter(entry -> !entry.startsWith(PREFIX))
+                .toList();
+    }
+
+    /** The ids of the indexes in a job's {@code after}. */
+    public static List<String> indexesBefore(IndexerSettings job) {
+        return job.policy().after().stream()
+                .filter(entry -> entry.startsWith(PREFIX))
+                .map(entry -> entry.substring(PREFIX.length()))
+                .toList();
+    }
+
+    /** The ids of all indexes. */
+    public Set<String> indexes() {
+        return rebuilds.keySet();
+    }
+
+    /** False if the shop's declarations could not be read, which the configuration reports separately. */
+    boolean isKnownToLack(String index) {
+        return declared && !rebuilds.containsKey(index);
+    }
+
+    /** The jobs whose runs report changed indexes. */
+    public Set<String> jobs() {
+        return jobs.stream()
+                .filter(job -> job.updatesViews()
+                        || runsIndexCronGroup(job)
+                        || !rebuiltBy(job).isEmpty())
+                .map(IndexerSettings::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether the job runs Magento's own cron group, which rebuilds whichever indexes are invalid. */
+    public static boolean runsIndexCronGroup(IndexerSettings job) {
+        return INDEX_CRON_GROUP.matcher(String.join(" ", job.command())).find();
+    }
+
+    /** The indexes that every successful run of the job's command rebuilds. */
+    public Set<String> rebuiltBy(IndexerSettings job) {
+        if (rebuilds.isEmpty()) {
+            return Set.of();
+        }
+        // The command may be a shell line.
+        List<String> words = List.of(String.join(" ", job.command()).split("[\\s;&|'\"]+", -1));
+        if (!words.contains(REINDEX)) {
+            return new TreeSet<>(rebuilds.getOrDefault(job.id(), List.of()));
+        }
+        Set<String> rebuilt = new TreeSet<>();
+        words.forEach(word -> rebuilt.addAll(rebuilds.getOrDefault(word, List.of())));
+        return rebuilt.isEmpty() ? indexes() : rebuilt;
+    }
+}
