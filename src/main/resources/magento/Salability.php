@@ -48,6 +48,14 @@ final class Salability
         return array_keys($mispriced);
     }
 
+    /** @return list<int> the stores whose website does not sell from the default stock */
+    public function storesWithOwnStock(): array
+    {
+        $websites = array_merge(...array_diff_key($this->websitesByStock(), [self::DEFAULT_STOCK => true]));
+        $sql = 'SELECT store_id FROM {store} WHERE store_id > 0 AND website_id IN (?)';
+        return $websites ? $this->database->ids($sql, $websites) : [];
+    }
+
     /**
      * @param list<int> $products
      * @return array<int, array<int, true>> by product, the websites on which it is salable

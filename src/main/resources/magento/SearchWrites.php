@@ -29,18 +29,40 @@ final class SearchWrites
     /** Returns whether every rejected write is noticed from now on. May be called repeatedly. */
     public static function check(Shop $shop): bool
     {
+        return self::checkedClient($shop) !== null;
+    }
+
+    /** Does the same, and returns null if the check is inactive. */
+    public static function checkedClient(Shop $shop): ?self
+    {
         try {
             $engine = (string) $shop->objects->get(EngineResolverInterface::class)->getCurrentSearchEngine();
             $adapter = preg_match(self::ENGINES, $engine) ? $shop->objects->get(SearchAdapter::class) : null;
         } catch (Throwable) {
-            return false; // If Magento cannot create its adapter, the search indexer fails too.
+            return null; // If Magento cannot create its adapter, the search indexer fails too.
         }
         if (!$adapter instanceof SearchAdapter) {
-            return false;
+            return null;
         }
         $wrap = fn (object $client): self => $client instanceof self ? $client : new self($client);
         $checked = Closure::bind(fn () => $this->client = $wrap($this->client), $adapter, SearchAdapter::class)();
-        return $checked->library() !== null;
+        return $checked->library() === null ? null : $checked;
+    }
+
+    /**
+     * Unlike a search, this sees a write at once.
+     *
+     * @param list<int> $ids
+     * @return array<int, array<string, mixed>> the documents that exist
+     */
+    public function read(string $index, array $ids): array
+    {
+        $body = ['ids' => array_map('strval', $ids)];
+        $documents = $this->library()()->mget(['index' => $index, 'body' => $body])['docs'];
+        if (array_column($documents, 'error')) {
+            throw new RuntimeException("The search engine cannot read $index.");
+        }
+        return array_column($documents, '_source', '_id');
     }
 
     /** Magento skips a batch without an error if this returns false. */

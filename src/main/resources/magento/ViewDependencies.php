@@ -15,13 +15,19 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 final class ViewDependencies
 {
     private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
+    private const CATEGORIES = 'catalog_product_category';
+    private const RULES = 'catalogrule_product';
     private const PRICE = 'catalog_product_price';
     private const SEARCH = 'catalogsearch_fulltext';
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
 
     /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
-    private array $sources = [self::PRICE => [...self::STOCKS, 'catalogrule_product']];
+    private array $sources = [
+        self::RULES => [self::CATEGORIES],
+        self::PRICE => [...self::STOCKS, self::RULES],
+        self::SEARCH => [Products::INVENTORY],
+    ];
 
     private Products $products;
 
@@ -69,9 +75,15 @@ final class ViewDependencies
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
-                // Search documents contain prices, but their view does not subscribe to all that changes a price.
-                $isPriceInSearch = $queue->id === self::PRICE && $id === self::SEARCH;
-                $this->requeue($dependent, $products, $isPriceInSearch ? $products : $mispriced);
+                $this->requeue($dependent, $products, match ([$queue->id, $id]) {
+                    // These dependents do not subscribe to all that changes their source: tier prices, and websites.
+                    [self::PRICE, self::SEARCH], [self::CATEGORIES, self::RULES] => $products,
+                    [Products::INVENTORY, self::SEARCH] => [
+                        ...$mispriced,
+                        ...(new SearchDocuments($this->shop))->outdated($products),
+                    ],
+                    default => $mispriced,
+                });
             }
         }
     }

@@ -70,6 +70,8 @@ final class Application
             ),
             'EngineResolverInterface' => new Stub(getCurrentSearchEngine: Storage::setting('engine') ?: 'opensearch'),
             'Elasticsearch' => $this->search,
+            'IndexNameResolver' => new Stub(getIndexNameForAlias: fn ($store, $type) => "{$type}_$store"),
+            'Full' => new Stub(rebuildStoreIndex: fn ($store, $ids) => yield from array_fill_keys($ids, 'red blue')),
             'ScopeConfigInterface' => new Stub(getValue: Storage::setting(...)),
             'ManagerInterface' => new Stub(dispatch: fn ($event, $data) => Storage::trace($data['job_name'])),
             'LoggerInterface' => new Stub(critical: null),

@@ -19,6 +19,7 @@ final class Indexing
     /** Added by the setting "storefront". As in Magento 2.4.8, some come after the price index that reads them. */
     private const STOREFRONT = [
         'catalogrule_product' => ['view_id' => 'catalogrule_product'],
+        'catalog_product_category' => ['view_id' => 'catalog_product_category'],
         'inventory' => ['view_id' => 'inventory'],
         self::SEARCH => ['view_id' => self::SEARCH, 'dependencies' => ['catalog_product_price']],
     ];

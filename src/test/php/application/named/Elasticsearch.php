@@ -11,6 +11,11 @@ class Elasticsearch
     {
     }
 
+    public function prepareDocsPerStore(array $data, int $store): array
+    {
+        return array_map(fn (string $colors): array => ['color' => $colors, 'store_id' => $store], $data);
+    }
+
     public function write(int $product): void
     {
         if ($this->client->ping()) {

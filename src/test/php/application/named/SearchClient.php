@@ -22,7 +22,7 @@ class SearchClient
 
     protected function getOpenSearchClient(): Stub
     {
-        return new Stub(bulk: function (array $query): array {
+        return new Stub(mget: self::documents(...), bulk: function (array $query): array {
             $item = ['_id' => $query['id'], '_index' => 'products_v1', 'status' => 200];
             if ($query['id'] === 1 && Storage::setting('search') !== '') {
                 [$status, $type] = explode(' ', Storage::setting('search'));
@@ -32,5 +32,17 @@ class SearchClient
             }
             return ['errors' => isset($item['error']), 'items' => [['index' => $item]]];
         });
+    }
+
+    /** The setting "document-ID" replaces the colors of a stored document. */
+    private static function documents(array $query): array
+    {
+        $read = fn (string $id): array => ['_id' => $id] + match (Storage::setting("document-$id")) {
+            'missing' => ['found' => false],
+            'unreadable' => ['error' => ['type' => 'no_shard_available_action_exception']],
+            '' => ['_source' => ['store_id' => '2', 'color' => 'blue red']],
+            default => ['_source' => ['store_id' => '2', 'color' => Storage::setting("document-$id")]],
+        };
+        return ['docs' => array_map($read, $query['body']['ids'])];
     }
 }

@@ -35,6 +35,18 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
+    void rulesFollowTheCategoryIndexThatTheirConditionsRead() throws Exception {
+        shop.change("catalogrule_product", 7);
+        shop.change("catalog_product_category", 7);
+        shop.change("catalog_product_category", 8);
+
+        watchRun();
+
+        assertThat(shop.trace()).containsSubsequence("index catalog_product_category 7", "index catalogrule_product 7");
+        assertThat(indexed("catalogrule_product")).containsExactly(7, 8);
+    }
+
+    @Test
     void tierPriceReachesSearch() throws Exception {
         shop.change(PRICE, 7);
 
@@ -60,6 +72,21 @@ final class StorefrontIT extends PhpScriptFixture {
 
         assertThat(indexed(PRICE)).containsExactly(100);
         assertThat(indexed(SEARCH)).containsExactly(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, missing, 1", "100, red, 100", "100, unreadable, 1"})
+    void documentThatSavingStockFailedToWriteIsQueued(int product, String stored, int queued) throws Exception {
+        shop.change("inventory", 501);
+        watchRun();
+        assertThat(indexed(SEARCH)).isEmpty();
+
+        shop.set("document-" + product, stored);
+        shop.change("inventory", 501);
+        watchRun();
+
+        assertThat(indexed(SEARCH)).containsExactly(queued);
+        assertThat(indexed(PRICE)).isEmpty();
     }
 
     @ParameterizedTest

@@ -18,7 +18,8 @@ public enum PhpScript {
             IndexerSettings.UPDATE_VIEWS,
             "ExtensionJobs ShopReport PredictedTags WalkerTables PurgeJournal SelectedViews CompleteBatches VersionSet"
                     + " ChangelogTable ViewRecord ViewQueue ViewDependencies RebuildCheckpoint CompletedRebuilds"
-                    + " Ids Products Salability ChangelogWalk SearchWrites BacklogLimits LockWaits ViewUpdater ViewsRun"),
+                    + " Ids Products Salability ChangelogWalk SearchWrites SearchDocuments BacklogLimits LockWaits"
+                    + " ViewUpdater ViewsRun"),
     BEFORE_REINDEX("before-reindex.php", "VersionSet ChangelogTable RebuildCheckpoint"),
     REINDEX_INVALID(
             "reindex-invalid.php",
