@@ -4,11 +4,11 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
-/** Measures the time until a changed price is both indexed and purged, and the idle CPU time of two nodes. */
+/** Measures the time from the commit of a price to its purge, while transactions overlap, and the idle CPU time. */
 final class Latency
 {
-    private const CHANGES = 20;
-    private const SECONDS_BETWEEN_CHANGES = 3;
+    private const CHANGES = 400;
+    private const WRITERS = 8;
 
     public function __construct(private TestShop $shop, private Nodes $nodes, private PurgeLog $purges)
     {
@@ -18,54 +18,58 @@ final class Latency
     {
         $this->shop->configure(['probe/job/schedule' => '']);
         $this->shop->reset();
-        $nextMinute = time() + 60;
-        [$cronMedian] = $this->measure("Magento's cron", 61, function () use (&$nextMinute): void {
-            if (time() >= $nextMinute) {
-                $nextMinute += 60;
-                $this->shop->cron();
-            }
-        });
+        // Prices differ from those of earlier checks, so that every write is a change.
+        $price = 100 + time() % 1000 * 2;
         $this->nodes->start();
-        sleep(10);
-        [$median, $p95] = $this->measure('magento.watch', 62, static fn () => null);
+        $this->nodes->trigger('index_cron', '--wait');
+        $search = new SearchEngine($this->shop);
+        $documents = $search->countDocuments(array_slice($this->shop->products, 0, self::CHANGES));
+        $before = $search->writes();
+        [$median, $p95] = $this->measure('magento.watch', $price, static fn () => null);
+        $this->nodes->trigger('index_cron', '--wait');
+        $updates = ($search->writes() - $before) / $documents;
+        printf("search updates per change: %.2f\n", $updates);
 
-        sleep(15);
         $before = $this->nodes->cpuSeconds();
         sleep(60);
         [$nodes, $jobs] = array_map(fn ($end, $start) => $end - $start, $this->nodes->cpuSeconds(), $before);
         printf("idle CPU per minute: %.2f s (two nodes %.2f s, their jobs %.2f s)\n", $nodes + $jobs, $nodes, $jobs);
         $this->nodes->stop();
-        echo "targets: median 1.5 s and a tenth of cron's, p95 6 s, idle CPU 2 s\n";
-        return $median <= min(1.5, $cronMedian / 10) && $p95 <= 6 && $nodes + $jobs <= 2;
+
+        $nextMinute = time() + 60;
+        $this->measure("Magento's cron", $price + 1, function () use (&$nextMinute): void {
+            if (time() >= $nextMinute) {
+                $nextMinute += 60;
+                $this->shop->cron();
+            }
+        });
+        echo "targets: median 1 s, p95 3 s, 1.3 search updates per change, idle CPU 2 s\n";
+        return $median <= 1 && $p95 <= 3 && $updates <= 1.3 && $nodes + $jobs <= 2;
     }
 
     /** @return array{float, float} the median and the 95th percentile in seconds */
     private function measure(string $name, int $price, callable $tick): array
     {
-        $started = microtime(true);
-        $changed = $lastStale = $delays = [];
-        Process::await($name, function () use ($started, $price, $tick, &$changed, &$lastStale, &$delays): bool {
-            $next = count($changed);
-            if ($next < self::CHANGES && microtime(true) >= $started + $next * self::SECONDS_BETWEEN_CHANGES) {
-                $changed[$next] = $lastStale[$next] = microtime(true);
-                $this->shop->setPrice($next, $price);
-            }
+        $writers = new Writers(self::CHANGES, self::WRITERS, $price);
+        $lastStale = [];
+        Process::await($name, function () use ($writers, $price, $tick, &$lastStale): bool {
+            $finished = !$writers->areRunning();
             $tick();
-            foreach (array_diff_key($changed, $delays) as $product => $changedAt) {
-                $now = microtime(true);
-                $tag = 'cat_p_' . $this->shop->products[$product];
-                // A purge does not count if the index was still stale afterwards.
-                if ($this->shop->indexedPrice($product) !== $price) {
-                    $lastStale[$product] = $now;
-                } elseif (isset($this->purges->since($lastStale[$product])[$tag])) {
-                    $delays[$product] = microtime(true) - $changedAt;
-                }
-            }
-            return count($delays) === self::CHANGES;
+            $now = microtime(true);
+            $changed = array_slice($this->shop->products, 0, self::CHANGES);
+            $lastStale = array_fill_keys(array_diff($changed, $this->shop->indexedAt($price)), $now) + $lastStale;
+            return $finished && $this->shop->isSettled() && $this->nodes->areIdle();
         });
+        $delays = [];
+        foreach ($writers->commits() as $product => $committed) {
+            // A purge does not count if the index was still stale afterwards.
+            $purges = $this->purges->since(max($committed, $lastStale[$product] ?? 0));
+            $delays[] = ($purges["cat_p_$product"] ?? INF) - $committed;
+        }
         sort($delays);
         $result = [$delays[intdiv(self::CHANGES, 2)], $delays[(int) ceil(self::CHANGES * 0.95) - 1]];
-        printf("%s: median %.1f s, p95 %.1f s\n", $name, ...$result);
+        $lost = count(array_filter($delays, 'is_infinite'));
+        printf("%s: median %.1f s, p95 %.1f s, %d changes without a purge\n", $name, ...[...$result, $lost]);
         return $result;
     }
 }

@@ -61,7 +61,7 @@ final class Nodes
         return json_decode($this->command('status', '--json'), true)['problems'] === [];
     }
 
-    private function command(string ...$arguments): string
+    public function command(string ...$arguments): string
     {
         $file = TestShop::WORK . '/' . array_key_first($this->running) . '.yaml';
         return Process::run($this->launcher, '-c', $file, ...$arguments);

@@ -12,7 +12,6 @@ final class Overlap
     private const STEADY = ['changes' => 360, 'writers' => 4];
     private const HEAVY = ['changes' => 2100, 'writers' => 14];
     private const MAX_TAG_RATIO = 1.5;
-    private const WRITER = __DIR__ . '/writer.php';
 
     public function __construct(
         private TestShop $shop,
@@ -99,8 +98,8 @@ final class Overlap
         array_map($this->varnish->price(...), $products);
         $started = microtime(true);
         $runs = $this->nodes->runs();
-        $writers = $this->startWriters($products, $load['writers'], $price);
-        while (array_filter($writers, fn (Process $writer): bool => $writer->isRunning())) {
+        $writers = new Writers($load['changes'], $load['writers'], $price);
+        while ($writers->areRunning()) {
             $tick(microtime(true) - $started);
             usleep(200000);
         }
@@ -126,17 +125,5 @@ final class Overlap
             $result['runs'] > 0 ? "; {$result['runs']} runs" : ''
         );
         return $result;
-    }
-
-    /**
-     * @param list<int> $products
-     * @return list<Process>
-     */
-    private function startWriters(array $products, int $writers, int $price): array
-    {
-        return array_map(
-            fn (array $share): Process => new Process('writers.log', PHP_BINARY, self::WRITER, "$price", ...$share),
-            array_chunk(array_map('strval', $products), intdiv(count($products), $writers))
-        );
     }
 }

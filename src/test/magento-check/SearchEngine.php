@@ -30,6 +30,19 @@ final class SearchEngine
         $this->request('PUT', "$this->indexes/_settings", ['index.blocks.read_only_allow_delete' => $blocked ?: null]);
     }
 
+    /** The number of documents that have been written so far. */
+    public function writes(): int
+    {
+        return $this->request('GET', "$this->indexes/_stats/indexing")['_all']['primaries']['indexing']['index_total'];
+    }
+
+    /** @param list<int> $products */
+    public function countDocuments(array $products): int
+    {
+        $query = ['query' => ['ids' => ['values' => $products]]];
+        return $this->request('POST', "$this->indexes/_count", $query)['count'];
+    }
+
     /** @return list<string> a line for each field of each document, in the form of TestShop::indexRows() */
     public function rows(): array
     {

@@ -134,6 +134,14 @@ final class TestShop
         return null;
     }
 
+    /** @return list<int> the ids of the products that have this price in the index */
+    public function indexedAt(int $price): array
+    {
+        $read = fn (string $table): array => $this->sql('SELECT entity_id FROM {' . $table . "} WHERE price = $price");
+        $tables = preg_grep('/^catalog_product_index_price/', $this->indexTables());
+        return array_column(array_merge(...array_map($read, $tables)), 'entity_id');
+    }
+
     /** Whether all indexers that are not suspended are up to date. */
     public function isSettled(): bool
     {

@@ -4,9 +4,9 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
-// Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER parity|latency|overlap|feed
-$checks = ['Parity', 'Latency', 'Overlap', 'RandomFeed'];
-foreach (['Process', 'TestShop', 'PurgeLog', 'Varnish', 'SearchEngine', 'Nodes', ...$checks] as $class) {
+// Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER CHECK
+$checks = ['Parity', 'Latency', 'Overlap', 'RandomFeed', 'RebuildCost'];
+foreach (['Process', 'TestShop', 'PurgeLog', 'Varnish', 'SearchEngine', 'Nodes', 'Writers', ...$checks] as $class) {
     require __DIR__ . "/$class.php";
 }
 // Exiting runs the shutdown functions that stop the servers.
@@ -26,6 +26,7 @@ $check = match ($argv[2]) {
     'parity' => new Parity($shop, $nodes, $purges),
     'latency' => new Latency($shop, $nodes, $purges),
     'overlap' => new Overlap($shop, $nodes, $purges, $varnish),
+    'reindex' => new RebuildCost($shop, $nodes),
     'feed' => new RandomFeed($shop, $nodes),
 };
 $passed = $check->run();

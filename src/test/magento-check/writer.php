@@ -5,7 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Check;
 
 // Changes each price once, in a transaction of 0.1 to 2 s. Before every tenth change, it rolls another one back.
-// Arguments: PRICE PRODUCT_POSITION...
+// Prints each product's id and the time of its commit. Arguments: PRICE PRODUCT_POSITION...
 require __DIR__ . '/TestShop.php';
 
 $shop = new TestShop();
@@ -16,6 +16,8 @@ foreach ($positions as $count => $position) {
         $shop->sql('START TRANSACTION');
         $shop->setPrice($position, $end === 'COMMIT' ? (int) $argv[1] : 1);
         usleep(mt_rand(100_000, 2_000_000));
+        $ending = microtime(true);
         $shop->sql($end);
     }
+    printf("%d %.3f\n", $shop->products[$position], $ending);
 }
