@@ -22,6 +22,7 @@ TriggerRequest:
   properties:
     id: { type: string, description: Overrides the query parameter. }
     source: { type: string, description: Names the caller in events. }
+    onlyInvalid: { type: boolean, description: Rebuild only the invalid Magento indexes of the job's group. }
 
 TriggerResult:
   type: object

@@ -35,6 +35,7 @@ public final class CommandLines {
                 .addSubcommand(new RunCommand(root, nodes))
                 .addSubcommand(new TriggerCommand(root))
                 .addSubcommand(exec)
+                .addSubcommand(new ReindexCommand(root))
                 .addSubcommand(new StatusCommand(root))
                 .addSubcommand(new RunsCommand(root))
                 .addSubcommand(new LogsCommand(root))

@@ -10,11 +10,9 @@ import io.github.indexercoordinator.cli.trigger.TriggerSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.trigger.TriggerSlot;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -33,7 +31,6 @@ import picocli.CommandLine.Parameters;
                     + " exit code reports the run's outcome. With several jobs, the first non-zero code counts."
         })
 final class TriggerCommand extends Subcommand implements Callable<Integer> {
-    private static final int RANDOM_BYTES = 10;
 
     @Parameters(arity = "1..*", paramLabel = "JOB", description = "The jobs to run.")
     private List<String> indexers = List.of();
@@ -132,12 +129,6 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
         if (slot != null) {
             return new TriggerSlot(slot).id(Clock.systemUTC().instant());
         }
-        return id != null ? id : randomId();
-    }
-
-    private static String randomId() {
-        byte[] bytes = new byte[RANDOM_BYTES];
-        new SecureRandom().nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
+        return id != null ? id : TriggerRequest.randomId();
     }
 }

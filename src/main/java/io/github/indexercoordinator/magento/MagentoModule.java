@@ -80,6 +80,35 @@ public final class MagentoModule {
     /** Where the shop's extensions limit what {@code indexCron} can guarantee. */
     public record Extensions(List<String> viewsWithOwnWalker, boolean searchWritesChecked) {}
 
+    /** The shop's indexes, for {@code reindex}. Each future fails if Magento's database is unreachable. */
+    public interface Indexes {
+        /** The state of an index in Magento. */
+        enum Status {
+            VALID,
+            INVALID,
+            WORKING,
+            SUSPENDED
+        }
+
+        /** The jobs that are Magento's indexers. */
+        List<String> names();
+
+        /** These indexes, or all if none is named, and those that are built with them. Sources come first. */
+        Future<List<String>> withDependents(List<String> named);
+
+        /** The indexes that a run of this job rebuilds if they are invalid. */
+        Set<String> rebuiltBy(String job);
+
+        /** The states, in the order of the argument. */
+        Future<Map<String, Status>> read(List<String> indexes);
+
+        /** Those of the indexes that are marked as working, although no current or interrupted run accounts for it. */
+        Future<List<String>> rebuildingWithoutLock(List<String> indexes);
+
+        /** Marks those of the indexes as invalid that are in one of these states. */
+        Future<Void> invalidate(List<String> indexes, Status... from);
+    }
+
     /** Follows reloads through {@code configuration}, but reads the database settings only once. */
     public MagentoModule(
             Vertx vertx, Supplier<Configuration> configuration, StoreConnections stores, InstantSource clock) {
@@ -99,6 +128,11 @@ public final class MagentoModule {
 
     private ShopJobs jobs() {
         return new ShopJobs(configuration.get(), stores.operations()::status);
+    }
+
+    /** Empty without Magento's database. */
+    public Optional<Indexes> indexes() {
+        return database.map(shop -> new ShopIndexes(jobs(), shop));
     }
 
     /** Starts to read the backlogs once a minute. Only a node needs this. */

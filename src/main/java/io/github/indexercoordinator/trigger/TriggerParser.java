@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class TriggerParser {
+    /** The JSON field with which {@code reindex} asks for {@link TriggerOrigin#REINDEX_REQUIRED}. */
+    public static final String ONLY_INVALID = "onlyInvalid";
+
     private static final Pattern SEPARATORS = Pattern.compile("[,\\s]+");
     /** A trigger id has 1 to 128 printable ASCII characters. */
     public static final Pattern VALID_ID = Pattern.compile("[ -~]{1," + Limits.TRIGGER_ID_CHARACTERS + "}");
@@ -73,7 +76,11 @@ public final class TriggerParser {
             return rejected(Cause.MALFORMED, "\"source\" must be text, not " + PrintableText.excerpt(from.toString()));
         }
         String stored = from == null ? source : TriggerOrigin.callerSource(PrintableText.excerpt((String) from));
-        return byValue(message.getValue("indexer"), Optional.ofNullable((String) id), stored);
+        boolean onlyInvalid = Boolean.TRUE.equals(message.getValue(ONLY_INVALID));
+        return byValue(
+                message.getValue("indexer"),
+                Optional.ofNullable((String) id),
+                onlyInvalid ? TriggerOrigin.REINDEX_REQUIRED.source() : stored);
     }
 
     private ParsedTriggers parseJson(String text, String source) {

@@ -7,6 +7,8 @@ import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -64,6 +66,15 @@ public final class StoreSession implements AutoCloseable {
                 .redis()
                 .checkSetup()
                 .compose(fit -> servers.stores().connected().transform(tried -> questions.apply(servers))));
+    }
+
+    /** Starts work on the session's event loop, and returns without waiting for it. */
+    public <T> Future<T> start(Function<Vertx, Future<T>> work) {
+        Promise<T> result = Promise.promise();
+        loop.hop(() -> Future.succeededFuture()
+                .compose(start -> work.apply(loop.vertx()))
+                .onComplete(result));
+        return result.future();
     }
 
     private static <T> Future<T> unanswered(Throwable cause) {

@@ -70,6 +70,11 @@ public final class TriggerSession {
      * @param callerToken the owner token of the run or {@code exec} that this command is part of
      */
     public Future<ExitCode> run(Optional<String> callerToken) {
+        return verdicts(callerToken).compose(this::exitCode);
+    }
+
+    /** Does the same, but completes with the result for each job, and leaves it to the caller to report refusals. */
+    public Future<Map<String, Verdict>> verdicts(Optional<String> callerToken) {
         return callerToken
                 .filter(token -> request.waits())
                 .<Future<?>>map(token -> findLocksOf(token).compose(found -> markAwaited()))
@@ -78,7 +83,11 @@ public final class TriggerSession {
                 .compose(prepared -> send())
                 .compose(sent -> Future.all(
                         request.indexers().stream().map(this::verdict).toList()))
-                .compose(all -> exitCode(all.list()))
+                .map(all -> {
+                    Map<String, Verdict> verdicts = new LinkedHashMap<>();
+                    request.indexers().forEach(job -> verdicts.put(job, all.resultAt(verdicts.size())));
+                    return verdicts;
+                })
                 .eventually(transport::close);
     }
 
@@ -112,7 +121,7 @@ public final class TriggerSession {
     /** A job that the caller blocks is still triggered, so that it runs afterwards. */
     private void prepareWait(String job) {
         TriggerRequest own = heldByCaller.containsKey(job)
-                ? new TriggerRequest(request.indexers(), request.id(), Optional.empty())
+                ? new TriggerRequest(request.indexers(), request.id(), Optional.empty(), request.onlyInvalid())
                 : request;
         waits.put(job, new TriggerWait(job, own, new JobSource(job), timers, clock, report::event));
     }
@@ -175,20 +184,20 @@ public final class TriggerSession {
     }
 
     /** The first non-zero code counts. Refusals become one line, in which jobs with the same cause are grouped. */
-    private Future<ExitCode> exitCode(List<Verdict> verdicts) {
-        ExitCode code = verdicts.stream()
+    private Future<ExitCode> exitCode(Map<String, Verdict> verdicts) {
+        ExitCode code = verdicts.values().stream()
                 .map(Verdict::exitCode)
                 .filter(each -> each != ExitCode.DONE)
                 .findFirst()
                 .orElse(ExitCode.DONE);
         Map<String, List<String>> jobsByCause = new LinkedHashMap<>();
-        for (int i = 0; i < verdicts.size(); i++) {
-            if (verdicts.get(i).kind() == Verdict.Kind.REFUSAL) {
+        verdicts.forEach((job, verdict) -> {
+            if (verdict.kind() == Verdict.Kind.REFUSAL) {
                 jobsByCause
-                        .computeIfAbsent(verdicts.get(i).message(), cause -> new ArrayList<>())
-                        .add(request.indexers().get(i));
+                        .computeIfAbsent(verdict.message(), cause -> new ArrayList<>())
+                        .add(job);
             }
-        }
+        });
         String line = jobsByCause.entrySet().stream()
                 .map(cause -> String.join(", ", cause.getValue()) + ": " + cause.getKey())
                 .collect(Collectors.joining("; "));

@@ -7,9 +7,9 @@ import io.github.indexercoordinator.cli.client.ExitCode;
  *
  * @param message the explanation, without the job's name
  */
-record Verdict(ExitCode exitCode, Kind kind, String message) {
+public record Verdict(ExitCode exitCode, Kind kind, String message) {
     /** Determines where the message is printed. */
-    enum Kind {
+    public enum Kind {
         /** A node's decision, or the outcome of a run. */
         RESULT,
 
@@ -21,7 +21,7 @@ record Verdict(ExitCode exitCode, Kind kind, String message) {
         return new Verdict(exitCode, Kind.RESULT, message);
     }
 
-    static Verdict refusal(ExitCode exitCode, String message) {
+    public static Verdict refusal(ExitCode exitCode, String message) {
         return new Verdict(exitCode, Kind.REFUSAL, message);
     }
 }

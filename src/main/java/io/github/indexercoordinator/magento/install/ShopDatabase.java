@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Magento's database. Nothing is changed there but the marks that a run of ours has left behind.
+ * Magento's database. Only the states of indexers and views are changed there.
  *
  * @param reads asks a question; fails when there is no response within seconds
  * @param changes changes something; likewise

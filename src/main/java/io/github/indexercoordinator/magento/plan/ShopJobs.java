@@ -45,6 +45,13 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         return indexers;
     }
 
+    /** Whether a job's command is {@code indexer:reindex} for the indexer of the same name. */
+    public static boolean rebuildsItsIndexer(IndexerSettings job) {
+        return ReindexCommand.in(job.command())
+                .filter(command -> command.ids().contains(job.id()))
+                .isPresent();
+    }
+
     /** The indexers that a job builds, or that its locks exclude. */
     public Set<String> related(String job) {
         Set<String> related = new LinkedHashSet<>(configuration.reindexes(job));
@@ -74,6 +81,13 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                         .filter(lock -> lock.holder().isEmpty())
                         .map(lock -> lock.ledger().last().info())
                         .toList()));
+    }
+
+    /** Whether a run in progress accounts for this state of an indexer, or an interrupted one has left it behind. */
+    public Future<Boolean> explainsOrLeft(String indexer, IndexerState state) {
+        return explains(indexer, state)
+                .compose(running -> lastRuns(related(indexer))
+                        .map(runs -> running || runs.stream().anyMatch(run -> new LeftBehind(false, run).is(state))));
     }
 
     /** Whether a run in progress accounts for this state of an indexer or of its view. */

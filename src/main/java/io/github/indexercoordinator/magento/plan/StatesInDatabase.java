@@ -4,8 +4,10 @@ import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.vertx.core.Future;
 import io.vertx.sqlclient.Row;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,12 +71,11 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
         if (ids.isEmpty()) {
             return Future.succeededFuture(Map.of());
         }
-        // Ids hold letters, digits, "_", "." and "-" only.
-        String list = ids.stream().map(id -> "'" + id + "'").collect(Collectors.joining(", "));
+
         String question =
                 "SELECT %2$s AS id, status, DATE_FORMAT(updated, '%%Y-%%m-%%d %%H:%%i:%%s') AS updated FROM %1$s"
                         + " WHERE %2$s IN (%3$s)";
-        return database.ask(question.formatted(database.table(table.title), table.id, list))
+        return database.ask(question.formatted(database.table(table.title), table.id, quoted(ids)))
                 .map(rows -> {
                     Map<String, IndexerState> states = new HashMap<>();
                     for (Row row : rows) {
@@ -82,6 +83,22 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
                     }
                     return states;
                 });
+    }
+
+    /** Ids and states hold letters, digits, "_", "." and "-" only. */
+    private static String quoted(Collection<String> words) {
+        return words.stream().map(word -> "'" + word + "'").collect(Collectors.joining(", "));
+    }
+
+    /** Marks those of the indexers as invalid that are in one of these states. */
+    public Future<Void> invalidate(List<String> indexers, List<String> from) {
+        if (indexers.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        String sql =
+                "UPDATE %s SET status = 'invalid', updated = UTC_TIMESTAMP() WHERE indexer_id IN (%s) AND status IN (%s)";
+        return database.change(sql.formatted(database.table(Table.INDEXERS.title), quoted(indexers), quoted(from)))
+                .mapEmpty();
     }
 
     private static String text(Row row, String column) {

@@ -7,7 +7,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.IndexerStates;
 import io.github.indexercoordinator.magento.plan.LeftBehind;
-import io.github.indexercoordinator.magento.plan.ReindexCommand;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
@@ -52,19 +52,12 @@ final class InvalidWatch {
             Function<String, Future<LockStatus>> locks,
             Function<Trigger, Future<JsonObject>> asked,
             InstantSource wallClock) {
-        this.indexers =
-                indexers.stream().filter(InvalidWatch::rebuildsItsIndexer).toList();
+        this.indexers = indexers.stream().filter(ShopJobs::rebuildsItsIndexer).toList();
         this.states = states;
         this.related = related;
         this.locks = locks;
         this.asked = asked;
         this.wallClock = wallClock;
-    }
-
-    static boolean rebuildsItsIndexer(IndexerSettings job) {
-        return ReindexCommand.in(job.command())
-                .filter(command -> command.ids().contains(job.id()))
-                .isPresent();
     }
 
     Future<?> look() {

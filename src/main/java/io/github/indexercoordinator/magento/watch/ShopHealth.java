@@ -108,7 +108,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
             // Discovery is about to add the others.
             missing.retainAll(jobs.configuration().indexers().keySet());
         }
-        jobs.all().stream().filter(InvalidWatch::rebuildsItsIndexer).forEach(job -> missing.remove(job.id()));
+        jobs.all().stream().filter(ShopJobs::rebuildsItsIndexer).forEach(job -> missing.remove(job.id()));
         return missing.isEmpty()
                 ? List.of()
                 : setup(

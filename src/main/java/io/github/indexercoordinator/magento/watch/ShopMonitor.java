@@ -132,7 +132,7 @@ public final class ShopMonitor extends VerticleBase {
             return Future.succeededFuture();
         }
         return Future.all(current.all().stream()
-                .filter(job -> InvalidWatch.rebuildsItsIndexer(job) && isOpen(ProblemKind.FAILING, job))
+                .filter(job -> ShopJobs.rebuildsItsIndexer(job) && isOpen(ProblemKind.FAILING, job))
                 .map(job -> confirmRepair(current, new StatesInDatabase(database.get()), job.id()))
                 .toList());
     }

@@ -1,0 +1,123 @@
+package io.github.indexercoordinator.cli.reindex;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.StoreSession;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.magento.MagentoModule.Indexes;
+import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
+import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.monitor.poll.FleetReader;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Refuses a call of {@code reindex} that could not complete. It changes nothing. */
+public record ReindexPreflight(StoreSession session, Configuration configuration) {
+
+    /**
+     * Returns what the call rebuilds, or throws a {@link CommandFailure}.
+     *
+     * @param named job names; empty for all indexes
+     * @param caller the owner token of the run or {@code exec} that would wait for the call
+     */
+    public ReindexScope check(List<String> named, Optional<String> caller) throws Exception {
+        Indexes shop = session.whatever(
+                        servers -> Future.succeededFuture(servers.magento().indexes()))
+                .orElseThrow(() -> refusal(ExitCode.CONFIGURATION, "reindex needs Magento's database; set mysql.uri"));
+        refuse(
+                named.stream().filter(name -> !shop.names().contains(name)),
+                ExitCode.USAGE,
+                "not a Magento indexer: %s; start other jobs with trigger");
+        List<String> all = session.ask(servers -> shop.withDependents(named));
+        if (all.isEmpty()) {
+            throw refusal(ExitCode.CONFIGURATION, "no indexer has a job; set magento.discover: true");
+        }
+        ReindexScope scope = new ReindexScope(
+                shop,
+                all,
+                all.stream()
+                        .flatMap(index ->
+                                Stream.ofNullable(configuration.indexers().get(index)))
+                        .toList());
+        refuse(
+                all.stream().filter(index -> scope.jobsFor(List.of(index)).isEmpty()),
+                ExitCode.CONFIGURATION,
+                "no job rebuilds %s; set magento.discover: true, or name the indexers");
+
+        FleetSnapshot fleet = session.ask(
+                servers -> new FleetReader(configuration, FleetSources.of(servers.stores())).read(scope.jobs()));
+        checkJobs(scope, fleet);
+        if (caller.isPresent()) {
+            checkCaller(scope, fleet, caller.get());
+        }
+        checkStates(scope);
+        return scope;
+    }
+
+    private static void checkJobs(ReindexScope scope, FleetSnapshot fleet) throws CommandFailure {
+        if (fleet.nodes().isEmpty() || !scope.jobs().stream().allMatch(fleet::canStart)) {
+            throw refusal(ExitCode.UNAVAILABLE, "a lock store that the indexers need is unavailable");
+        }
+        refuse(
+                fleet.jobs().stream()
+                        .filter(job -> job.lock().remainingPause().isPresent())
+                        .map(JobStatus::name),
+                ExitCode.HELD,
+                "paused: %1$s; run indexer-coordinator resume %1$s");
+        refuse(
+                scope.jobs().stream()
+                        .filter(job -> fleet.liveNodes().stream()
+                                .noneMatch(node -> job.policy().nodes().matches(node.name())))
+                        .map(IndexerSettings::id),
+                ExitCode.UNAVAILABLE,
+                "no node is up that may run %s; start one");
+    }
+
+    private static void checkCaller(ReindexScope scope, FleetSnapshot fleet, String caller) throws CommandFailure {
+        refuse(
+                fleet.locks()
+                        .filter(lock -> lock.name().equals(Deployment.LOCK)
+                                || scope.locks().contains(lock.name()))
+                        .filter(lock -> lock.holder()
+                                .filter(holder -> holder.ownerToken().equals(caller))
+                                .isPresent())
+                        .map(lock -> lock.name().equals(Deployment.LOCK) ? "all locks" : lock.name())
+                        .limit(1),
+                ExitCode.HELD,
+                "the wait would never end, because this command runs inside the exec or run that holds %s;"
+                        + " add --no-wait, or move this command outside");
+    }
+
+    private void checkStates(ReindexScope scope) throws Exception {
+        Map<String, Status> states = session.ask(servers -> scope.shop().read(scope.all()));
+        refuse(
+                scope.all().stream().filter(index -> states.get(index) == Status.SUSPENDED),
+                ExitCode.HELD,
+                "suspended in Magento: %1$s; run bin/magento indexer:set-status valid %1$s");
+        // Once it is invalid, a node would rebuild the index while the other process still writes to it.
+        refuse(
+                session.ask(servers -> scope.shop().rebuildingWithoutLock(scope.all())).stream(),
+                ExitCode.HELD,
+                "a process that holds no lock is rebuilding %1$s; wait for it, or if it has died, run bin/magento"
+                        + " indexer:reset %1$s");
+    }
+
+    private static void refuse(Stream<String> names, ExitCode code, String format) throws CommandFailure {
+        String list = names.collect(Collectors.joining(" "));
+        if (!list.isEmpty()) {
+            throw refusal(code, format.formatted(list));
+        }
+    }
+
+    private static CommandFailure refusal(ExitCode code, String reason) {
+        return new CommandFailure(code, "nothing was invalidated: " + reason);
+    }
+}

@@ -1,0 +1,45 @@
+package io.github.indexercoordinator.cli.reindex;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.magento.MagentoModule;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What one call of {@code reindex} rebuilds.
+ *
+ * @param all the indexes, each before its dependents
+ * @param jobs the jobs of those indexes that have one, in the same order
+ */
+public record ReindexScope(MagentoModule.Indexes shop, List<String> all, List<IndexerSettings> jobs) {
+
+    /** The jobs to trigger for these indexes. One run rebuilds every invalid index of its group. */
+    List<IndexerSettings> jobsFor(Collection<String> indexes) {
+        Set<String> left = new HashSet<>(indexes);
+        List<IndexerSettings> chosen = new ArrayList<>();
+        for (IndexerSettings job : jobs) {
+            if (left.removeAll(shop.rebuiltBy(job.id()))) {
+                chosen.add(job);
+            }
+        }
+        return chosen;
+    }
+
+    /** The indexes of this call that the holder of a lock may be rebuilding. */
+    List<String> behind(String lock) {
+        Set<String> indexes = jobs.stream()
+                .filter(job -> job.lockNames().contains(lock))
+                .flatMap(job -> shop.rebuiltBy(job.id()).stream())
+                .collect(Collectors.toSet());
+        return all.stream().filter(indexes::contains).toList();
+    }
+
+    /** The locks of the jobs and of their groups. */
+    List<String> locks() {
+        return jobs.stream().flatMap(job -> job.lockNames().stream()).distinct().toList();
+    }
+}

@@ -1,0 +1,253 @@
+package io.github.indexercoordinator.cli.reindex;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.StoreSession;
+import io.github.indexercoordinator.cli.client.TriggerRequest;
+import io.github.indexercoordinator.cli.trigger.Verdict;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * One call of {@code reindex}, from the invalidation to the exit code. It blocks the command's own thread.
+ *
+ * <p>An index that is valid after it was invalidated has been rebuilt since, with one exception: a run that was already
+ * in progress may have begun the rebuild earlier, or may build a dependent before its source. What such a run leaves
+ * valid is invalidated again when it ends.
+ */
+public final class ReindexSession {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration WAIT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FOREVER = Duration.ofDays(3650);
+    /** The shop can invalidate an index during its rebuild, and may never stop doing so. */
+    private static final int MAX_RUNS_PER_JOB = 3;
+
+    private final StoreSession session;
+    private final ReindexScope scope;
+    private final ReindexProgress progress;
+    private final Function<TriggerRequest, Future<Map<String, Verdict>>> triggers;
+    /** By lock, the owner token of a run or {@code exec} that began before the invalidation. */
+    private final Map<String, String> earlierRuns = new LinkedHashMap<>();
+
+    private final Map<String, Integer> completedRuns = new HashMap<>();
+    private boolean unreadable;
+
+    /** @param triggers sends a trigger, and completes with the result for each of its jobs */
+    public ReindexSession(
+            StoreSession session,
+            ReindexScope scope,
+            ReindexProgress progress,
+            Function<TriggerRequest, Future<Map<String, Verdict>>> triggers) {
+        this.session = session;
+        this.scope = scope;
+        this.progress = progress;
+        this.triggers = triggers;
+    }
+
+    /** Invalidates the indexes, and returns once the nodes have confirmed the triggers. */
+    public ExitCode start() throws Exception {
+        invalidate();
+        Map<String, Verdict> verdicts = trigger(
+                        scope.jobsFor(scope.all()).stream()
+                                .map(IndexerSettings::id)
+                                .toList(),
+                        Optional.empty())
+                .join();
+        ExitCode code = failureAmong(verdicts).orElse(ExitCode.DONE);
+        if (code == ExitCode.DONE) {
+            progress.say("invalidated; the nodes rebuild " + String.join(" ", scope.all()));
+        } else {
+            explainWhatRemains();
+        }
+        return code;
+    }
+
+    /** Invalidates the indexes, and returns once they are rebuilt or a run has failed. */
+    public ExitCode run() throws Exception {
+        Thread interrupted = new Thread(this::explainWhatRemains);
+        invalidate();
+        Runtime.getRuntime().addShutdownHook(interrupted);
+        ExitCode code = ExitCode.INTERNAL;
+        try {
+            code = rebuild();
+            return code;
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(interrupted);
+            if (code != ExitCode.DONE) {
+                explainWhatRemains();
+            }
+            progress.clearBar();
+        }
+    }
+
+    private void invalidate() throws Exception {
+        session.ask(servers -> scope.shop().invalidate(scope.all(), Status.VALID, Status.WORKING));
+    }
+
+    private ExitCode rebuild() throws Exception {
+        readLocks(scope.locks())
+                .forEach(lock -> lock.holder().ifPresent(holder -> earlierRuns.put(lock.name(), holder.ownerToken())));
+        // A run may also have ended between the invalidation and this read.
+        session.ask(servers -> scope.shop().invalidate(withoutEarlierRuns(), Status.VALID));
+        if (!earlierRuns.isEmpty()) {
+            progress.say("waiting for the run or exec that holds " + String.join(", ", earlierRuns.keySet()));
+        }
+        while (true) {
+            try {
+                Optional<ExitCode> result = advance();
+                if (result.isPresent()) {
+                    return result.get();
+                }
+            } catch (CommandFailure outage) {
+                reportOnce(outage);
+                Thread.sleep(WAIT_INTERVAL.toMillis());
+            }
+        }
+    }
+
+    /** Runs the jobs that have work and can start, or else waits a moment. Empty until the call is complete. */
+    private Optional<ExitCode> advance() throws Exception {
+        Map<String, Status> states = poll();
+        if (states.size() == scope.all().size() && states.values().stream().allMatch(Status.VALID::equals)) {
+            progress.say(states.size() + (states.size() == 1 ? " index" : " indexes") + " rebuilt");
+            return Optional.of(ExitCode.DONE);
+        }
+        List<String> jobs = new ArrayList<>();
+        for (IndexerSettings job : scope.jobsFor(notValid(states))) {
+            List<LockStatus> locks = readLocks(job.lockNames());
+            if (locks.stream().anyMatch(lock -> lock.holder().isPresent())) {
+                continue;
+            }
+            if (locks.stream().anyMatch(lock -> lock.remainingPause().isPresent())) {
+                return fail(ExitCode.HELD, job.id() + " has been paused");
+            }
+            if (completedRuns.getOrDefault(job.id(), 0) >= MAX_RUNS_PER_JOB) {
+                return fail(
+                        ExitCode.RUN_FAILED,
+                        "%s ran %d times, but Magento skipped an index or invalidated it again; see logs %1$s"
+                                .formatted(job.id(), MAX_RUNS_PER_JOB));
+            }
+            jobs.add(job.id());
+        }
+        if (jobs.isEmpty()) {
+            Thread.sleep(WAIT_INTERVAL.toMillis());
+            return Optional.empty();
+        }
+        return runAndFollow(jobs);
+    }
+
+    private static List<String> notValid(Map<String, Status> states) {
+        return states.keySet().stream()
+                .filter(index -> states.get(index) != Status.VALID)
+                .toList();
+    }
+
+    /** Empty unless a run has failed. */
+    private Optional<ExitCode> runAndFollow(List<String> jobs) throws Exception {
+        CompletableFuture<Map<String, Verdict>> runs = trigger(jobs, Optional.of(FOREVER));
+        boolean ended = false;
+        while (!ended) {
+            Thread.sleep(POLL_INTERVAL.toMillis());
+            ended = runs.isDone();
+            try {
+                poll();
+            } catch (CommandFailure outage) {
+                reportOnce(outage);
+            }
+        }
+        Map<String, Verdict> verdicts = new LinkedHashMap<>(runs.join());
+        // A run that a node started meanwhile, or a pause, is found by the next look at the locks.
+        verdicts.values().removeIf(verdict -> verdict.exitCode() == ExitCode.HELD);
+        verdicts.keySet().forEach(job -> completedRuns.merge(job, 1, Integer::sum));
+        return failureAmong(verdicts);
+    }
+
+    private CompletableFuture<Map<String, Verdict>> trigger(List<String> jobs, Optional<Duration> patience) {
+        TriggerRequest request = new TriggerRequest(jobs, TriggerRequest.randomId(), patience, /* onlyInvalid= */ true);
+        return triggers.apply(request)
+                .otherwise(cause ->
+                        Map.of(jobs.get(0), Verdict.refusal(ExitCode.UNAVAILABLE, String.valueOf(cause.getMessage()))))
+                .toCompletionStage()
+                .toCompletableFuture();
+    }
+
+    /** The trigger has printed the failures of runs, but not its refusals. */
+    private Optional<ExitCode> failureAmong(Map<String, Verdict> verdicts) {
+        verdicts.forEach((job, verdict) -> {
+            if (verdict.kind() == Verdict.Kind.REFUSAL) {
+                progress.note(job + ": " + verdict.message());
+            }
+        });
+        return verdicts.values().stream()
+                .map(Verdict::exitCode)
+                .filter(code -> code != ExitCode.DONE)
+                .findFirst();
+    }
+
+    /** Reads and shows the states of the indexes that no earlier run can still change. */
+    private Map<String, Status> poll() throws Exception {
+        for (LockStatus lock : readLocks(List.copyOf(earlierRuns.keySet()))) {
+            if (!lock.holder().map(Holder::ownerToken).orElse("").equals(earlierRuns.get(lock.name()))) {
+                session.ask(servers -> scope.shop().invalidate(scope.behind(lock.name()), Status.VALID));
+                earlierRuns.remove(lock.name());
+            }
+        }
+        Map<String, Status> states = session.ask(servers -> scope.shop().read(withoutEarlierRuns()));
+        unreadable = false;
+        progress.show(states);
+        return states;
+    }
+
+    private List<String> withoutEarlierRuns() {
+        List<String> indexes = new ArrayList<>(scope.all());
+        earlierRuns.keySet().forEach(lock -> indexes.removeAll(scope.behind(lock)));
+        return indexes;
+    }
+
+    private List<LockStatus> readLocks(List<String> names) throws Exception {
+        return session.ask(servers -> Future.all(names.stream()
+                        .map(servers.stores().operations()::status)
+                        .toList())
+                .map(all -> all.<LockStatus>list()));
+    }
+
+    private void reportOnce(CommandFailure outage) {
+        if (!unreadable) {
+            unreadable = true;
+            progress.note("still waiting, but the progress is unknown: " + outage.getMessage());
+        }
+    }
+
+    private Optional<ExitCode> fail(ExitCode code, String reason) {
+        progress.note(reason);
+        return Optional.of(code);
+    }
+
+    private void explainWhatRemains() {
+        List<String> remaining = progress.remaining();
+        if (remaining.isEmpty()) {
+            return;
+        }
+        String jobs = scope.jobs().stream()
+                .map(IndexerSettings::id)
+                .filter(job -> !Collections.disjoint(scope.shop().rebuiltBy(job), remaining))
+                .collect(Collectors.joining(" "));
+        progress.note("These indexes stay invalid until a node has rebuilt them: " + String.join(" ", remaining));
+        progress.note("The rebuild continues, or restarts within a minute. To keep it from starting, run:");
+        progress.note("  indexer-coordinator pause " + jobs);
+    }
+}

@@ -1,0 +1,114 @@
+package io.github.indexercoordinator.magento;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.IndexerState;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.magento.plan.StatesInDatabase;
+import io.github.indexercoordinator.magento.watch.ShopReport;
+import io.vertx.core.Future;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads and invalidates the shop's indexes in {@code indexer_state}, and relates them to the jobs. */
+record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModule.Indexes {
+    /** The report comes from the database, and its names end up in statements. */
+    private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]+");
+
+    @Override
+    public List<String> names() {
+        return jobs.all().stream()
+                .filter(job -> jobs.views().containsKey(job.id()) || ShopJobs.rebuildsItsIndexer(job))
+                .map(IndexerSettings::id)
+                .toList();
+    }
+
+    @Override
+    public Future<List<String>> withDependents(List<String> named) {
+        Set<String> withJob = Set.copyOf(names());
+        return ShopReport.read(database).otherwise(Optional.empty()).map(report -> {
+            // Modules also declare indexers that a setting has turned off. Magento never builds those.
+            Set<String> enabled = new TreeSet<>(withJob);
+            report.ifPresent(known ->
+                    known.indexers().stream().filter(ID.asMatchPredicate()).forEach(enabled::add));
+            return (named.isEmpty() ? enabled : named)
+                    .stream()
+                            .flatMap(index -> builtWith(index).stream())
+                            .distinct()
+                            .filter(enabled::contains)
+                            // An index has more dependents than any of them has.
+                            .sorted(Comparator.comparing(
+                                    index -> -builtWith(index).size()))
+                            .toList();
+        });
+    }
+
+    private List<String> builtWith(String index) {
+        return jobs.configuration().reindexes(index);
+    }
+
+    @Override
+    public Set<String> rebuiltBy(String job) {
+        boolean rebuildsInvalid = jobs.all().stream()
+                .anyMatch(settings -> settings.id().equals(job) && ShopJobs.rebuildsItsIndexer(settings));
+        return rebuildsInvalid ? jobs.related(job) : Set.of(job);
+    }
+
+    @Override
+    public Future<Map<String, Status>> read(List<String> indexes) {
+        return new StatesInDatabase(database).readIndexers(Set.copyOf(indexes)).map(states -> {
+            Map<String, Status> statuses = new LinkedHashMap<>();
+            indexes.forEach(index -> statuses.put(index, statusOf(states.getOrDefault(index, IndexerState.UNKNOWN))));
+            return statuses;
+        });
+    }
+
+    private static Status statusOf(IndexerState state) {
+        return Stream.of(Status.values())
+                .filter(status -> status.name().equalsIgnoreCase(state.status()))
+                .findFirst()
+                .orElse(Status.INVALID);
+    }
+
+    @Override
+    public Future<List<String>> rebuildingWithoutLock(List<String> indexes) {
+        StatesInDatabase states = new StatesInDatabase(database);
+        return states.readIndexers(Set.copyOf(indexes)).compose(before -> {
+            Map<String, Future<Boolean>> explained = new TreeMap<>();
+            before.forEach((index, state) -> {
+                if (state.working()) {
+                    explained.put(index, jobs.explainsOrLeft(index, state));
+                }
+            });
+            // A run may have ended between the reads of its state and of its lock.
+            return Future.all(List.copyOf(explained.values()))
+                    .compose(done -> states.readIndexers(explained.keySet()))
+                    .map(after -> explained.entrySet().stream()
+                            .filter(answer -> !answer.getValue().result())
+                            .map(Map.Entry::getKey)
+                            .filter(index -> Objects.equals(before.get(index), after.get(index)))
+                            .toList());
+        });
+    }
+
+    @Override
+    public Future<Void> invalidate(List<String> indexes, Status... from) {
+        return new StatesInDatabase(database)
+                .invalidate(
+                        indexes,
+                        Stream.of(from)
+                                .map(status -> status.name().toLowerCase(Locale.ROOT))
+                                .toList());
+    }
+}

@@ -1,0 +1,207 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.magento.MagentoInstallations;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.PhpShop;
+import io.github.indexercoordinator.testing.RedisProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@code reindex} command, with a node and the fake PHP application. */
+@Tag("slow")
+final class ReindexIT {
+    private static final String RULE = "catalogrule_rule";
+    private static final String PRICE = "catalog_product_price";
+    private static final String SEARCH = "catalogsearch_fulltext";
+    private static final String GRID = "customer_grid";
+
+    private final RedisProcess redis = new RedisProcess();
+    private final List<Node> nodes = new ArrayList<>();
+    private final Map<String, String> environment = new HashMap<>();
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private PhpShop shop;
+
+    @BeforeEach
+    void open(@TempDir Path root) throws Exception {
+        shop = PhpShop.open("reindex", root);
+        shop.addStorefront();
+        redis.start();
+        Files.writeString(root.resolve("node.yaml"), """
+                node: web1
+                http: { port: 0, token: not-a-secret }
+                redis: { uris: ["%s"] }
+                magento: { root: ., indexCron: true }
+                indexers:
+                  index_cron: { schedule: "0 0 29 2 *" }
+                  catalogsearch_fulltext: { group: catalog }
+                  catalog_product_price: { group: catalog }
+                  catalogrule_rule: { group: catalog }
+                  customer_grid: {}
+                """.formatted(redis.uri()));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        shop.set("release", "now");
+        for (Node node : nodes) {
+            node.stop();
+        }
+        redis.close();
+    }
+
+    @CanIgnoreReturnValue
+    private Node startNode() throws Exception {
+        MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", shop.root(), false);
+        Node node = Node.withProcesses(
+                new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> "web1", installations)
+                        .load(shop.root().resolve("node.yaml")));
+        nodes.add(node);
+        node.deploy();
+        node.awaitReady();
+        return node;
+    }
+
+    private CoordinatorProcess start(String arguments) throws IOException {
+        return CoordinatorProcess.start(
+                shop.root(),
+                process -> process.environment().putAll(environment),
+                ("-c node.yaml " + arguments).split(" "));
+    }
+
+    /** Returns standard output and standard error. */
+    @CanIgnoreReturnValue
+    private String run(int exitCode, String arguments) throws Exception {
+        try (CoordinatorProcess command = start(arguments)) {
+            assertThat(command.exitCode())
+                    .as(() -> command.out() + command.err())
+                    .isEqualTo(exitCode);
+            return command.out() + command.err();
+        }
+    }
+
+    private List<String> rebuilds() throws IOException {
+        return shop.trace().stream()
+                .filter(line -> line.startsWith("rebuild "))
+                .map(line -> line.substring("rebuild ".length()))
+                .toList();
+    }
+
+    private void awaitState(String index, String state) throws Exception {
+        eventually(index + " is " + state, () -> shop.database().state(index).equals(state));
+    }
+
+    @Test
+    void rebuildsEveryIndexOnceAndSourcesFirst() throws Exception {
+        startNode();
+
+        String output = run(0, "reindex");
+
+        assertThat(rebuilds()).containsExactlyInAnyOrder(RULE, PRICE, SEARCH, GRID);
+        assertThat(rebuilds()).containsSubsequence(RULE, PRICE, SEARCH);
+        assertThat(output)
+                .containsSubsequence(
+                        PRICE + ": started", PRICE + ": rebuilt", SEARCH + ": started", "4 indexes rebuilt")
+                .doesNotContain("\r");
+    }
+
+    @Test
+    void rebuildThatBeganBeforeTheCallDoesNotCount() throws Exception {
+        shop.set("fault-rebuild-" + PRICE, "hold");
+        shop.setStatus(PRICE, "invalid");
+        startNode();
+        awaitState(PRICE, "working");
+
+        try (CoordinatorProcess reindex = start("reindex " + PRICE)) {
+            eventually("it waits", () -> reindex.out().contains("waiting for the run"));
+            shop.set("release", "now");
+            assertThat(reindex.exitCode()).as(reindex.err()).isZero();
+        }
+
+        assertThat(rebuilds()).endsWith(PRICE, SEARCH).filteredOn(PRICE::equals).hasSize(2);
+    }
+
+    @Test
+    void failedRebuildFailsTheCommand() throws Exception {
+        startNode();
+        shop.set("search", "429 cluster_block_exception");
+
+        assertThat(run(1, "reindex " + PRICE))
+                .contains(PRICE + ": rebuilt", "status 429", "until a node has rebuilt them: " + SEARCH + "\n");
+    }
+
+    @Test
+    void cancelAndInterruptionExplainThatTheRebuildGoesOn() throws Exception {
+        startNode();
+        shop.set("fault-rebuild-" + SEARCH, "hold");
+        try (CoordinatorProcess reindex = start("reindex " + SEARCH)) {
+            eventually("it has started", () -> reindex.out().contains(SEARCH + ": started"));
+            run(0, "cancel " + SEARCH);
+            assertThat(reindex.exitCode()).isEqualTo(76);
+            assertThat(reindex.err()).contains("stay invalid", "pause " + SEARCH);
+        }
+
+        shop.set("fault-rebuild-" + GRID, "hold");
+        try (CoordinatorProcess reindex = start("reindex " + GRID)) {
+            eventually("it has started", () -> reindex.out().contains(GRID + ": started"));
+            reindex.signal("TERM");
+            assertThat(reindex.exitCode()).isEqualTo(143);
+            assertThat(reindex.err()).contains("stay invalid", "pause " + GRID);
+        }
+        shop.set("release", "now");
+        awaitState(GRID, "valid");
+    }
+
+    @Test
+    void refusalsInvalidateNothing() throws Exception {
+        assertThat(run(69, "reindex " + PRICE)).contains("no node is up");
+        startNode();
+        assertThat(run(64, "reindex index_cron")).contains("not a Magento indexer");
+        shop.setStatus(SEARCH, "suspended");
+        assertThat(run(75, "reindex " + PRICE)).contains("suspended in Magento: " + SEARCH);
+        shop.setStatus(SEARCH, "working");
+        assertThat(run(75, "reindex " + PRICE)).contains("indexer:reset " + SEARCH);
+        shop.setStatus(SEARCH, "valid");
+        run(0, "pause " + SEARCH);
+        assertThat(run(75, "reindex " + PRICE)).contains("resume " + SEARCH);
+        Path file = shop.root().resolve("node.yaml");
+        Files.writeString(file, Files.readString(file).replace("indexCron: true", "indexCron: false"));
+        assertThat(run(78, "reindex " + PRICE)).contains("magento.indexCron");
+
+        assertThat(shop.database().state(PRICE)).isEqualTo("valid");
+        assertThat(rebuilds()).isEmpty();
+    }
+
+    @Test
+    void insideAnExecThatBlocksItOnlyNoWaitWorks() throws Exception {
+        startNode();
+        Files.writeString(shop.root().resolve("deploy"), "echo $INDEXER_LOCK_OWNER; read line");
+        try (CoordinatorProcess exec = start("exec -q --all --wait=1m -- sh deploy")) {
+            eventually("it holds the locks", () -> exec.out().endsWith("\n"));
+            environment.put("INDEXER_LOCK_OWNER", exec.out().strip());
+
+            assertThat(run(75, "reindex " + GRID)).contains("--no-wait");
+            assertThat(shop.database().state(GRID)).isEqualTo("valid");
+
+            run(0, "reindex --no-wait " + GRID);
+            exec.type("\n");
+            assertThat(exec.exitCode()).isZero();
+        }
+        eventually("it is rebuilt", () -> rebuilds().equals(List.of(GRID)));
+    }
+}
