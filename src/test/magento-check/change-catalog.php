@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
+use Exception;
 use Magento\Framework\App\Bootstrap;
 use Magento\Framework\App\State;
 use Magento\Framework\ObjectManager\ConfigLoaderInterface;
@@ -23,8 +24,16 @@ if ($argc === 1) {
 }
 $started = microtime(true);
 for ($change = 0; $change < $argv[2]; $change++) {
-    // Magento draws from the same generator.
-    mt_srand(crc32("$argv[1] $change"));
     usleep(max(0, (int) (($started + $change / 5 - microtime(true)) * 1e6)));
-    echo $catalog->changeAtRandom(), "\n";
+    // Magento updates some indexes while it saves, which can deadlock. A client then repeats its call.
+    for ($attempt = 1;; $attempt++) {
+        // Magento draws from the same generator.
+        mt_srand(crc32("$argv[1] $change"));
+        try {
+            echo $catalog->changeAtRandom(), "\n";
+            break;
+        } catch (Exception $error) {
+            echo $attempt < 3 ? "repeated after: {$error->getMessage()}\n" : throw $error;
+        }
+    }
 }

@@ -19,12 +19,14 @@ final class ViewDependencies
     private const RULES = 'catalogrule_product';
     private const PRICE = 'catalog_product_price';
     private const SEARCH = 'catalogsearch_fulltext';
+    /** By source, the dependent that misses some of its changes: those of tier prices, and of websites. */
+    private const UNSUBSCRIBED = [self::PRICE => self::SEARCH, self::CATEGORIES => self::RULES];
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
 
     /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
     private array $sources = [
-        self::RULES => [self::CATEGORIES],
+        self::RULES => [self::CATEGORIES, Products::INVENTORY],
         self::PRICE => [...self::STOCKS, self::RULES],
         self::SEARCH => [Products::INVENTORY],
     ];
@@ -70,22 +72,27 @@ final class ViewDependencies
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
         $products = $this->products->of($queue->id, $entities);
-        $isStock = in_array($queue->id, self::STOCKS, true);
-        $mispriced = $isStock ? (new Salability($this->shop))->mispriced($products) : [];
+        $stale = $this->staleAfter($queue->id, $products);
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
-                $this->requeue($dependent, $products, match ([$queue->id, $id]) {
-                    // These dependents do not subscribe to all that changes their source: tier prices, and websites.
-                    [self::PRICE, self::SEARCH], [self::CATEGORIES, self::RULES] => $products,
-                    [Products::INVENTORY, self::SEARCH] => [
-                        ...$mispriced,
-                        ...(new SearchDocuments($this->shop))->outdated($products),
-                    ],
-                    default => $mispriced,
-                });
+                $isCopied = (self::UNSUBSCRIBED[$queue->id] ?? null) === $id;
+                $this->requeue($dependent, $products, $isCopied ? $products : $stale);
             }
         }
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> the products whose change of stock has not reached the other indexes
+     */
+    private function staleAfter(string $view, array $products): array
+    {
+        return [
+            ...(in_array($view, self::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
+            // The saving process updates prices, rules and search, in this order. The document shows if it got there.
+            ...($view === Products::INVENTORY ? (new SearchDocuments($this->shop))->outdated($products) : []),
+        ];
     }
 
     /**

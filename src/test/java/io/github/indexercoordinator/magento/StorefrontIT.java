@@ -86,7 +86,7 @@ final class StorefrontIT extends PhpScriptFixture {
         watchRun();
 
         assertThat(indexed(SEARCH)).containsExactly(queued);
-        assertThat(indexed(PRICE)).isEmpty();
+        assertThat(indexed("catalogrule_product")).containsExactly(queued);
     }
 
     @ParameterizedTest
