@@ -48,13 +48,13 @@ final class ReindexCommand extends Subcommand implements Callable<Integer> {
                     "reindex needs magento.indexCron: true in " + configuration.file()
                             + "; without it, use trigger --wait INDEXER");
         }
-        NamedIndexers.check(named, configuration);
+        List<String> jobs = NamedIndexers.check(named, configuration);
         NodeTarget node = target(null, configuration);
         BootClock clock = root.host().clock();
         Optional<String> caller = Optional.ofNullable(root.host().environment().get("INDEXER_LOCK_OWNER"));
         try (StoreSession session = StoreSession.open(configuration, clock)) {
             ReindexPreflight preflight = new ReindexPreflight(session, configuration);
-            ReindexScope scope = preflight.check(named, caller.filter(token -> !noWait));
+            ReindexScope scope = preflight.check(jobs, caller.filter(token -> !noWait));
             ReindexProgress progress = new ReindexProgress(
                     this,
                     scope.all(),

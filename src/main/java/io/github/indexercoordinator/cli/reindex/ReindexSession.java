@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli.reindex;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.StoreSession;
@@ -199,6 +200,7 @@ public final class ReindexSession {
     }
 
     /** Reads and shows the states of the indexes that no earlier run can still change. */
+    @CanIgnoreReturnValue
     private Map<String, Status> poll() throws Exception {
         for (LockStatus lock : readLocks(List.copyOf(earlierRuns.keySet()))) {
             if (!lock.holder().map(Holder::ownerToken).orElse("").equals(earlierRuns.get(lock.name()))) {
