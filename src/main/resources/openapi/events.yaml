@@ -212,4 +212,4 @@ GapEvent:
   required: [event, reason]
   properties:
     event: { type: string, const: gap }
-    reason: { type: string, description: expired (no longer stored) or unavailable (Redis is down). }
+    reason: { type: string, description: expired (the history may lack events) or unavailable (Redis is down). }

@@ -253,10 +253,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         note("No run of " + job + " found" + (neverRan ? "." : " in the available history.")
                 + (records.runs().isEmpty() ? "" : " The output of exec and of socket locks is not captured."));
         // An outage was reported already. Even a complete history reaches back only as far as history.keep.
-        note(records.page()
-                .warning(EventText::time)
-                .filter(warning -> records.page().outage().isEmpty())
-                .orElse(History.OTHER_DISKS));
+        if (records.page().outage().isEmpty()) {
+            records.page().warning(EventText::time).ifPresent(this::note);
+        }
+        note(History.OTHER_DISKS);
         return Future.succeededFuture(neverRan && !full ? ExitCode.DONE : ExitCode.UNAVAILABLE);
     }
 

@@ -79,7 +79,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
                             .orElseGet(Future::succeededFuture)
                             .compose(known -> failed ? history.failures(query) : history.runs(query))));
             list(records, query.since());
-            noteOmissions(records.page(), configuration.history().keep());
+            noteOmissions(records.page());
             return ExitCode.DONE.value();
         }
     }
@@ -97,13 +97,11 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
                         : table(runs, records));
     }
 
-    private void noteOmissions(History.Page page, Duration keep) {
+    private void noteOmissions(History.Page page) {
         page.warning(EventText::time).ifPresent(this::note);
         if (page.next().isPresent()) {
             note("The list is incomplete: older runs are omitted"
                     + (failed ? "." : " after " + Limits.HISTORY_EVENTS + " events."));
-        } else if (page.outage().isEmpty() && !page.complete() && since.compareTo(keep) > 0) {
-            note("history.keep removes runs older than " + TimeText.of(keep) + " from Redis.");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.event;
 
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,9 +27,14 @@ public interface EventJournal {
     /**
      * The result of a read.
      *
-     * @param hasGap whether events after the requested position may have been deleted
+     * @param lostUntil if events after the requested position may be missing, the latest time of such an event
      * @param end the position for the next read
      * @param hasMore whether newer events exist already
      */
-    record Batch(boolean hasGap, List<EventEntry> events, EventId end, boolean hasMore) {}
+    record Batch(Optional<Instant> lostUntil, List<EventEntry> events, EventId end, boolean hasMore) {
+        /** Whether events after the requested position may be missing. */
+        public boolean hasGap() {
+            return lostUntil.isPresent();
+        }
+    }
 }

@@ -24,6 +24,7 @@ import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.redis.RedisPublisher;
 import io.github.indexercoordinator.store.redis.RereadNotice;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;
@@ -45,6 +46,7 @@ final class EventRouter implements EventPublisher {
     private final LiveConfiguration live;
     private final NodeHistory history;
     private final Subscribers subscribers;
+    private final List<RedisPublisher> redisPublishers = new ArrayList<>();
     private final EventPublisher destinations;
 
     /** The parts of a node that react to events. */
@@ -88,14 +90,17 @@ final class EventRouter implements EventPublisher {
         all.add(subscribers.monitor());
         Configuration.HistorySettings retention = live.current().history();
         for (RedisLink link : redis.all()) {
-            all.add(new RedisPublisher(
+            RedisPublisher publisher = new RedisPublisher(
                     link::run,
                     redis.eventNames(),
                     json,
                     retention.maxLength(),
                     retention.keep(),
                     redis.keys()::ledger,
-                    task -> vertx.setTimer(REDIS_RETRY_DELAY.toMillis(), due -> task.run())));
+                    task -> vertx.setTimer(REDIS_RETRY_DELAY.toMillis(), due -> task.run()),
+                    history.losses().of(link)::observeLoss);
+            redisPublishers.add(publisher);
+            all.add(publisher);
             all.add(new RedisOutputs(link::send, redis.eventNames()).keeper(history.outputs()::of, json));
         }
         return all;
@@ -104,6 +109,12 @@ final class EventRouter implements EventPublisher {
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
         destinations.publish(event, publishedByStore);
+    }
+
+    /** Ends the publishing to Redis, after the node's last event. Never fails. */
+    Future<?> close() {
+        return Future.join(redisPublishers.stream().map(RedisPublisher::close).toList())
+                .eventually(history.losses()::leave);
     }
 
     /** Takes a message from the event channels. Any Redis client can send one, so it may be malformed or forged. */

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.monitor.history.redis.OutputRelay;
 import io.github.indexercoordinator.monitor.history.redis.RedisHistory;
 import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.store.StoreConnections;
+import io.github.indexercoordinator.store.link.RedisLink;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Builds the sources of the history that use a process's store connections. */
@@ -27,18 +29,34 @@ public record Histories(Vertx vertx, Configuration configuration, StoreConnectio
 
     /** The history from all sources. A query that names no job reads the ledgers of these jobs. */
     public FleetHistory fleet(Supplier<Collection<String>> jobs, FleetHistory.Local local) {
-        return fleet(jobs, local, RELAY_PATIENCE);
+        return fleet(jobs, local, link -> Future.succeededFuture());
+    }
+
+    /** @param beforeRead must succeed before each request for events to a Redis server */
+    FleetHistory fleet(
+            Supplier<Collection<String>> jobs, FleetHistory.Local local, Function<RedisLink, Future<?>> beforeRead) {
+        return fleet(jobs, local, RELAY_PATIENCE, beforeRead);
     }
 
     /** Reads only from Redis, and waits only this long for a node's output. Empty without Redis. */
     public Optional<FleetHistory> inRedis(Duration patience) {
-        return stores.redis().any().map(configured -> fleet(List::of, FleetHistory.Local.NONE, patience));
+        return stores.redis()
+                .any()
+                .map(configured ->
+                        fleet(List::of, FleetHistory.Local.NONE, patience, link -> Future.succeededFuture()));
     }
 
-    private FleetHistory fleet(Supplier<Collection<String>> jobs, FleetHistory.Local local, Duration patience) {
+    private FleetHistory fleet(
+            Supplier<Collection<String>> jobs,
+            FleetHistory.Local local,
+            Duration patience,
+            Function<RedisLink, Future<?>> beforeRead) {
         RedisConnections redis = stores.redis();
         List<History> servers = redis.all().stream()
-                .<History>map(link -> new RedisHistory(link::send, redis.eventNames(), configuration.history()))
+                .<History>map(link -> new RedisHistory(
+                        request -> beforeRead.apply(link).compose(ready -> link.send(request)),
+                        redis.eventNames(),
+                        configuration.history()))
                 .toList();
         Optional<History> relay =
                 redis.any().map(configured -> new OutputRelay(vertx, redis.all(), redis.eventNames(), patience));

@@ -94,6 +94,11 @@ final class Node implements StoreHealth.Listener {
         RunTraces traces = new RunTraces(host.wallClock());
         fleet = new FleetSide(
                 vertx, live, servers, host, metrics, () -> jobs.get().retiring());
+        fleet.monitor()
+                .subscribe(report -> fleet.monitor()
+                        .snapshot()
+                        .flatMap(FleetSnapshot::nodes)
+                        .ifPresent(history.losses()::observeFleet));
         status = new NodeStatus(
                 fleet.monitor(),
                 new ServerDetails(configuration, servers),
@@ -208,6 +213,7 @@ final class Node implements StoreHealth.Listener {
     @Override
     public void up(String store) {
         constructed.future().onSuccess(ready -> {
+            history.losses().observeOutage(store);
             events.publish(new StoreUp(host.wallClock().instant(), store), false);
             readPastSuccesses();
             events.reconnected();
@@ -216,9 +222,9 @@ final class Node implements StoreHealth.Listener {
 
     @Override
     public void down(String store, String error) {
-        constructed
-                .future()
-                .onSuccess(
-                        ready -> events.publish(new StoreDown(host.wallClock().instant(), store, error), false));
+        constructed.future().onSuccess(ready -> {
+            history.losses().observeOutage(store);
+            events.publish(new StoreDown(host.wallClock().instant(), store, error), false);
+        });
     }
 }

@@ -10,11 +10,14 @@ import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.indexer.RunOutputs;
 import io.github.indexercoordinator.monitor.contention.Contention;
 import io.github.indexercoordinator.monitor.contention.ContentionReading;
+import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
+import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.MemoryHistory;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.monitor.history.disk.FreeSpace;
 import io.github.indexercoordinator.monitor.history.disk.RunRecorder;
+import io.github.indexercoordinator.monitor.history.redis.LossReporter;
 import io.github.indexercoordinator.monitor.history.redis.RedisJournal;
 import io.github.indexercoordinator.monitor.history.redis.RelayResponder;
 import io.github.indexercoordinator.store.RedisConnections;
@@ -27,7 +30,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /** Connects a node's memory and disk to the history of the fleet. Thread-safe. */
 final class NodeHistory {
@@ -39,6 +41,9 @@ final class NodeHistory {
     private final RunOutputs outputs;
     private final FleetHistory fleet;
     private final RelayResponder responder;
+    private final Optional<History> disk;
+    private final Instant createdAt;
+    private final LossReporters losses;
 
     /** @param stateDirectory empty to keep runs only in memory */
     NodeHistory(
@@ -59,18 +64,32 @@ final class NodeHistory {
         recorder = directory.map(root -> new RunRecorder(root, settings, json, wallClock, FreeSpace.OF_FILE_SYSTEM));
         outputs =
                 new RunOutputs(host.clock(), recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE, settings);
+        createdAt = wallClock.instant();
+        int maxLength = configuration.history().maxLength();
+        losses = new LossReporters(
+                vertx,
+                FleetSources.of(stores).redis(),
+                link -> new LossReporter(link, node, redis.eventNames(), () -> viewsJob(live), maxLength));
+        disk = directory.map(root -> new DiskHistory(vertx, root, node, settings, wallClock, recorder));
         FleetHistory.Local local = new FleetHistory.Local(
-                Optional.of(node),
-                new MemoryHistory(node, recent, outputs),
-                "this node's recent events",
-                directory.map(root -> new DiskHistory(vertx, root, node, settings, wallClock, recorder)));
+                Optional.of(node), new MemoryHistory(node, recent, outputs), "this node's recent events", disk);
         fleet = new Histories(vertx, configuration, stores)
-                .fleet(() -> live.jobs().keySet(), local);
+                .fleet(
+                        () -> live.jobs().keySet(),
+                        local,
+                        link -> losses.of(link).flush());
         responder = new RelayResponder(node, FleetHistory.of(local), redis.all(), redis.eventNames());
     }
 
     void start() {
         recorder.ifPresent(RunRecorder::start);
+        losses.start();
+        disk.ifPresent(runs -> losses.reportEarlierRun(runs, createdAt));
+    }
+
+    /** Receives the evidence that the history in Redis lacks events. */
+    LossReporters losses() {
+        return losses;
     }
 
     /** Writes what is still buffered. */
@@ -103,16 +122,23 @@ final class NodeHistory {
         return responder;
     }
 
-    /** Replays events to a subscriber that reconnects. Its ids are positions in one server's streams. */
+    /**
+     * Replays events to a subscriber that reconnects. Its ids are positions in one server's streams, so with Redlock
+     * all nodes read the first server.
+     */
     Optional<EventJournal> journal() {
-        Supplier<Optional<String>> viewsJob = () -> live.jobs().values().stream()
+        int maxLength = live.current().history().maxLength();
+        return redis.all().stream().findFirst().map(link -> {
+            EventJournal streams = new RedisJournal(link, redis.eventNames(), () -> viewsJob(live), maxLength);
+            return position -> losses.of(link).flush().compose(reported -> streams.readAfter(position));
+        });
+    }
+
+    private static Optional<String> viewsJob(LiveConfiguration live) {
+        return live.jobs().values().stream()
                 .filter(IndexerSettings::updatesViews)
                 .map(IndexerSettings::id)
                 .findFirst();
-        int maxLength = live.current().history().maxLength();
-        return redis.any()
-                .map(first ->
-                        new RedisJournal(() -> redis.any().orElse(first), redis.eventNames(), viewsJob, maxLength));
     }
 
     /** Analyzes which jobs have waited for each other. */

@@ -244,6 +244,7 @@ public final class NodeVerticle extends VerticleBase {
                 .eventually(() -> node.history.close(context))
                 .eventually(() -> undeployAll(reporters))
                 .eventually(() -> withSocket(node, LocalSocket::close))
+                .eventually(node.events::close)
                 .andThen(closed -> node.magento.stop())
                 .eventually(node.servers::close);
     }

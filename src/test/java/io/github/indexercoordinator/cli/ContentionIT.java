@@ -12,14 +12,13 @@ import org.junit.jupiter.api.Test;
 /** {@code contention} on a real Redis with what nodes leave there. */
 final class ContentionIT extends OneRedis {
     @Test
-    void anEmptyHistoryIsQuietButIncomplete() {
+    void anEmptyServerThatNoNodeHasUsedIsQuietButIncomplete() {
         assertEquals("""
                 JOB    TRIES  WON  WAITED  SKIPPED  MID-RUN SKIPS  TYPICAL RUN  LONGEST  VERDICT
                 price  0      0    0       0        -              -            -        quiet
                 stock  0      0    0       0        -              -            -        quiet
 
-                The data is incomplete: events before TIME may be missing, for example because Redis is new or has \
-                restarted.
+                The data is incomplete: events before TIME may be missing.
                 """, done("contention").replaceFirst("before \\S+Z", "before TIME"));
     }
 

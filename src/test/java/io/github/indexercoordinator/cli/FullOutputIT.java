@@ -110,6 +110,9 @@ final class FullOutputIT {
             site.startNodes(settings, "web1", "web2");
             assertThat(onWeb2(settings, "trigger nightly --wait").exitCode()).isZero();
             assertThat(onWeb2(settings, "trigger secret --wait").exitCode()).isOne();
+            assertThat(onWeb2(settings, "runs").err())
+                    .as("a new fleet is complete")
+                    .isEmpty();
             String id = new JsonObject(onWeb2(settings, "runs nightly --json").out()).getString("runId");
             assertThat(site.node("web1").lastLines(100_000)).noneMatch(line -> line.contains("msg=59999"));
             site.stopNodes();

@@ -72,7 +72,7 @@ final class RunsIT extends OneRedis {
                 "eval",
                 "for i = 1, 51001 do redis.call('xadd', 'indexer:history', '*', 'event', '{}') end return 1",
                 "0");
-        assertThat(site.type("runs price").err()).contains("incomplete");
+        assertThat(site.type("runs price").err()).contains("may be missing");
     }
 
     @Test
@@ -84,7 +84,7 @@ final class RunsIT extends OneRedis {
         for (String command : List.of("runs", "runs --failed", "logs price", "logs price --full")) {
             assertThat(site.type(command).err())
                     .as(command)
-                    .contains("complete only since 20", "other nodes' disks", "on each server");
+                    .contains("Events before 20", "may be missing; other nodes' disks");
         }
     }
 

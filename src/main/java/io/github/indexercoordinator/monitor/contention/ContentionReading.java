@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads the contention of these jobs from the history. Never blocks. */
@@ -42,13 +41,7 @@ public record ContentionReading(Collection<String> indexers, History history, In
 
     private static List<String> partial(History.Coverage coverage, Instant since, Collection<Story> stories) {
         List<String> partial = new ArrayList<>();
-        Optional<Instant> completeSince = coverage.completeSince();
-        if (completeSince.isEmpty()) {
-            partial.add("events may be missing, because most Redis servers are unreachable");
-        } else if (completeSince.get().isAfter(since)) {
-            partial.add("events before " + EventJson.timestamp(completeSince.get())
-                    + " may be missing, for example because Redis is new or has restarted");
-        }
+        coverage.warning(since, EventJson::timestamp).ifPresent(partial::add);
         long known =
                 stories.stream().mapToLong(story -> Totals.of(story).skipped()).sum();
         long single = stories.stream().mapToLong(story -> story.skips().size()).sum();

@@ -67,7 +67,17 @@ public interface History {
      * @param completeSince the time from which no run event is missing; empty if there is no such time
      * @param outage present if the events did not come from Redis
      */
-    record Coverage(Optional<Instant> completeSince, Optional<Outage> outage) {}
+    record Coverage(Optional<Instant> completeSince, Optional<Outage> outage) {
+        /** A clause that says which events since this time may be missing. Empty if none is. */
+        public Optional<String> warning(Instant since, Function<Instant, String> timeText) {
+            if (completeSince.filter(start -> !start.isAfter(since)).isPresent()) {
+                return Optional.empty();
+            }
+            return Optional.of(outage.map(Outage::warning)
+                    .or(() -> completeSince.map(start -> "events before " + timeText.apply(start) + " may be missing"))
+                    .orElse("events may be missing, because most Redis servers are unreachable"));
+        }
+    }
 
     /**
      * Explains why an answer does not cover the whole fleet.
@@ -178,17 +188,12 @@ public interface History {
             return completeSince.filter(start -> !start.isAfter(time)).isPresent();
         }
 
-        /** Tells the user why events may be missing, and what to do. Empty if the page is complete. */
+        /** A sentence that says which events may be missing. Empty if the page is complete. */
         public Optional<String> warning(Function<Instant, String> timeText) {
-            if (complete()) {
-                return Optional.empty();
-            }
-            String reason = outage.map(Outage::warning)
-                    .or(() -> completeSince.map(start -> "The history is complete only since " + timeText.apply(start)
-                            + "; it may be incomplete before that, because Redis is new, has restarted, or has"
-                            + " trimmed or lost events"))
-                    .orElse("The history may be incomplete: most Redis servers are unreachable");
-            return Optional.of(reason + ". " + OTHER_DISKS);
+            String end = outage.isPresent() ? "." : "; other nodes' disks may have them.";
+            return new Coverage(completeSince, outage)
+                    .warning(since, timeText)
+                    .map(clause -> Character.toUpperCase(clause.charAt(0)) + clause.substring(1) + end);
         }
 
         /** The events of known types, newest first. */

@@ -43,7 +43,7 @@ final class EventStream {
 
     /** Why events may be missing from the stream. */
     enum Gap {
-        /** They are no longer stored. */
+        /** The history may lack them, or no longer reaches back to them. */
         EXPIRED,
         /** Redis is down. */
         UNAVAILABLE
@@ -80,6 +80,12 @@ final class EventStream {
 
     void gap(Gap reason) {
         write("data: " + gapEvent.apply(reason).encode() + "\n\n");
+    }
+
+    /** Moves the subscriber's position without an event. */
+    void advance(EventId position) {
+        lastFilteredOut = Optional.empty();
+        write(idLine(Optional.of(position)) + "\n");
     }
 
     private static String idLine(Optional<EventId> id) {

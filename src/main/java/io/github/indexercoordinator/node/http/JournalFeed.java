@@ -12,6 +12,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +40,7 @@ final class JournalFeed implements SubscriberFeed {
     private EventId memoryPosition;
     private int memoryEventsAtPosition;
     private boolean busy = true;
-    private boolean gapReported;
+    private Optional<Instant> reportedLoss = Optional.empty();
 
     JournalFeed(Vertx vertx, EventJournal journal, RecentEvents memory, EventStream stream) {
         this.vertx = vertx;
@@ -97,17 +98,21 @@ final class JournalFeed implements SubscriberFeed {
     }
 
     private void sendFromJournal(Batch batch) {
-        if (batch.hasGap() && !gapReported) {
+        // Each batch of a long replay reports the same loss.
+        if (batch.hasGap() && !batch.lostUntil().equals(reportedLoss)) {
+            reportedLoss = batch.lostUntil();
             stream.gap(Gap.EXPIRED);
         }
-        // One gap event covers a whole replay.
-        gapReported = batch.hasMore() && (gapReported || batch.hasGap());
         for (EventEntry entry : batch.events()) {
             EncodedEvent event = EncodedEvent.of(entry.json());
             sentFromJournal.add(event);
             if (!sentFromMemory.contains(event)) {
                 stream.event(entry.id(), event);
             }
+        }
+        if (batch.hasGap() && !batch.hasMore()) {
+            // Otherwise a subscriber that reconnects before the next event would receive the same gap again.
+            stream.advance(batch.end());
         }
         if (!position.equals(batch.end())) {
             position = batch.end();

@@ -51,6 +51,11 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":answers:" + requestId;
     }
 
+    /** The hash with the evidence of whether the history is complete. */
+    public String completeness() {
+        return stream + ":completeness";
+    }
+
     /** The hash of the times at which the nodes were last seen. */
     public String nodes() {
         return stream + ":nodes";

@@ -20,6 +20,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>While Redis is down, up to 1,000 events are buffered. They are then published in order with {@code late: true},
  * ahead of newer ones. Delivery is at least once: after a lost reply, an event is sent again unless it is among the
  * history's newest entries. An event that Redis refuses to store, for example with {@code OOM}, reaches subscribers but
- * is missing from the history.
+ * is missing from the history. Every discarded event is reported, and logged if it is the end of a run.
  */
 public final class RedisPublisher implements EventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(RedisPublisher.class);
@@ -58,10 +59,13 @@ public final class RedisPublisher implements EventPublisher {
     private final List<String> limits;
     private final UnaryOperator<String> ledgers;
     private final Consumer<Runnable> later;
-    private final UntakenEvents untaken = new UntakenEvents();
+    private final Runnable onDiscard;
+    private final UntakenEvents untaken = new UntakenEvents(event -> discard(event, "the buffer is full"));
+    private final Set<Future<?>> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean catchingUp = new AtomicBoolean();
     private final RefusedEvents refusals = new RefusedEvents();
     private final AtomicLong sentLate = new AtomicLong();
+    private volatile boolean closed;
 
     /** Runs a script on Redis, as {@link io.github.indexercoordinator.store.link.RedisLink#run} does. */
     @FunctionalInterface
@@ -75,6 +79,7 @@ public final class RedisPublisher implements EventPublisher {
      * @param keep how long a stream keeps an entry
      * @param ledgers maps a job to its ledger's key, which records the run events that were already published
      * @param later runs a task after the retry delay, never synchronously
+     * @param onDiscard called for each event that the history will lack; must not block
      */
     public RedisPublisher(
             Script redis,
@@ -83,13 +88,15 @@ public final class RedisPublisher implements EventPublisher {
             int maxLength,
             Duration keep,
             UnaryOperator<String> ledgers,
-            Consumer<Runnable> later) {
+            Consumer<Runnable> later,
+            Runnable onDiscard) {
         this.redis = redis;
         this.names = names;
         this.json = json;
         this.limits = List.of(Integer.toString(maxLength), Long.toString(keep.toMillis()));
         this.ledgers = ledgers;
         this.later = later;
+        this.onDiscard = onDiscard;
     }
 
     @Override
@@ -99,8 +106,41 @@ public final class RedisPublisher implements EventPublisher {
         }
         Numbered fresh = untaken.number(event);
         if (!untaken.keepBehindOthers(fresh)) {
-            send(event, false).onSuccess(sent -> refusals.accepted()).onFailure(cause -> failed(fresh, cause));
+            Future<?> sending = send(event, false).andThen(sent -> {
+                if (sent.succeeded()) {
+                    refusals.accepted();
+                } else {
+                    failed(fresh, sent.cause());
+                }
+            });
+            inFlight.add(sending);
+            sending.onComplete(done -> inFlight.remove(sending));
         }
+    }
+
+    /** Waits for the events in flight, and discards those that are still buffered. Never fails. */
+    public Future<?> close() {
+        return Future.join(List.copyOf(inFlight)).otherwiseEmpty().andThen(done -> {
+            closed = true;
+            List<CoordinatorEvent> buffered = untaken.drain();
+            if (!buffered.isEmpty()) {
+                LOG.warn("stopping before Redis has stored all events: {} discarded", buffered.size());
+                buffered.forEach(event -> discard(event, "the node is stopping"));
+            }
+        });
+    }
+
+    /** Other events are only counted in the log, because a flood of triggers causes any number of them. */
+    private void discard(CoordinatorEvent event, String reason) {
+        if (event instanceof Released end) {
+            LOG.warn(
+                    "discarded the released event of {}, run {} ({}): {}",
+                    end.indexerId(),
+                    end.run().runId(),
+                    end.outcome().label(),
+                    reason);
+        }
+        onDiscard.run();
     }
 
     /** @param late whether the event was buffered */
@@ -153,7 +193,7 @@ public final class RedisPublisher implements EventPublisher {
 
     private void failed(Numbered event, Throwable cause) {
         if (refused(cause)) {
-            refusals.refused(cause);
+            discardRefused(event, cause);
             return;
         }
         untaken.keep(event);
@@ -161,6 +201,11 @@ public final class RedisPublisher implements EventPublisher {
             LOG.warn("cannot publish events to Redis; buffering up to 1,000: {}", cause.getMessage());
             later.accept(this::catchUp);
         }
+    }
+
+    private void discardRefused(Numbered refused, Throwable cause) {
+        refusals.refused(cause);
+        discard(refused.event(), "Redis refused it");
     }
 
     /** Whether the server was able to answer, and will answer the same next time. */
@@ -171,7 +216,9 @@ public final class RedisPublisher implements EventPublisher {
     }
 
     private void catchUp() {
-        untaken.oldest().ifPresentOrElse(this::sendLate, this::caughtUp);
+        if (!closed) {
+            untaken.oldest().ifPresentOrElse(this::sendLate, this::caughtUp);
+        }
     }
 
     private void sendLate(Numbered oldest) {
@@ -185,7 +232,7 @@ public final class RedisPublisher implements EventPublisher {
 
     private void failedAgain(Numbered oldest, Throwable cause) {
         if (refused(cause)) {
-            refusals.refused(cause);
+            discardRefused(oldest, cause);
             next(oldest);
         } else {
             later.accept(this::catchUp);

@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.store.redis;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * What Redis has not taken, in the order in which it happened, at most 1,000 events: then the oldest goes for each that comes.
@@ -13,6 +15,7 @@ final class UntakenEvents {
     private static final int CAPACITY = 1_000;
 
     private final TreeMap<Long, CoordinatorEvent> events = new TreeMap<>();
+    private final Consumer<CoordinatorEvent> onOverflow;
     private long last;
     private long dropped;
 
@@ -23,6 +26,11 @@ final class UntakenEvents {
      */
     record Numbered(long number, CoordinatorEvent event) {}
 
+    /** @param onOverflow receives each event that has to make room for a newer one */
+    UntakenEvents(Consumer<CoordinatorEvent> onOverflow) {
+        this.onOverflow = onOverflow;
+    }
+
     /** Gives an event its place, without keeping it. */
     synchronized Numbered number(CoordinatorEvent event) {
         return new Numbered(++last, event);
@@ -32,7 +40,7 @@ final class UntakenEvents {
     synchronized void keep(Numbered untaken) {
         events.put(untaken.number(), untaken.event());
         if (events.size() > CAPACITY) {
-            events.pollFirstEntry();
+            onOverflow.accept(events.pollFirstEntry().getValue());
             dropped++;
         }
     }
@@ -54,6 +62,13 @@ final class UntakenEvents {
 
     synchronized void remove(Numbered told) {
         events.remove(told.number());
+    }
+
+    /** Removes and returns all events, the oldest first. */
+    synchronized List<CoordinatorEvent> drain() {
+        List<CoordinatorEvent> all = List.copyOf(events.values());
+        events.clear();
+        return all;
     }
 
     /** How many had to go since this was asked last. */

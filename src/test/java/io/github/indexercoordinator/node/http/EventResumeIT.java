@@ -14,12 +14,7 @@ import io.github.indexercoordinator.testing.RedisGroup;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +48,10 @@ final class EventResumeIT {
     private record Node(Vertx vertx, EmbeddedNode embedded) {
         void trigger(String id) {
             answer(vertx.eventBus().request("indexer.trigger", JsonObject.of("indexer", "report", "id", id)));
+        }
+
+        SseSubscriber subscribe(String lastId) throws IOException {
+            return new SseSubscriber(embedded.httpPort(), lastId);
         }
     }
 
@@ -101,6 +100,14 @@ final class EventResumeIT {
                     redis: { topology: redlock, uris: ['%s', '%s', '%s'] }
                     lock: { ttl: 9s, heartbeat: 1s, killGrace: 1s }
                     """.formatted(first.uri(), second.uri(), third.uri()));
+
+            Node node = nodes.get(nodes.size() - 1);
+            String lastId = node.subscribe("").lastId();
+            first.close();
+            assertThat(node.subscribe(lastId).names(1)).containsExactly("gap unavailable");
+            String history =
+                    new RawHttp(node.embedded().httpPort()).get("/api/history").body();
+            assertThat(new JsonObject(history).getBoolean("complete")).isTrue();
         }
     }
 
@@ -109,17 +116,17 @@ final class EventResumeIT {
         Node other = start("web2", storeSettings);
         SharedRecords records = stores.connect(storeSettings).stores().records();
         eventually("both nodes have joined", () -> answer(records.list("node")).size() == 2);
-        Subscriber before = new Subscriber(first, "");
-        Subscriber witness = new Subscriber(other, "");
+        SseSubscriber before = first.subscribe("");
+        SseSubscriber witness = other.subscribe("");
         other.trigger("one");
         assertThat(before.names(2)).containsExactly("lock-won one", "released one");
         answer(first.embedded().close());
         other.trigger("two");
         assertThat(witness.names(4)).endsWith("released two");
 
-        Subscriber after = new Subscriber(start("web1", storeSettings), before.lastId);
+        SseSubscriber after = start("web1", storeSettings).subscribe(before.lastId());
         assertThat(after.names(2)).containsExactly("lock-won two", "released two");
-        assertThat(after.lastId).isEqualTo(witness.lastId);
+        assertThat(after.lastId()).isEqualTo(witness.lastId());
         other.trigger("one");
         assertThat(after.names(1)).containsExactly("skipped one");
     }
@@ -127,16 +134,16 @@ final class EventResumeIT {
     @Test
     void aLongReplayCanBeInterruptedAnywhere() throws Exception {
         Node node = start("web1", Setup.REDIS);
-        String lastId = new Subscriber(node, "").lastId;
+        String lastId = node.subscribe("").lastId();
         append(3000);
 
         List<Integer> received = new ArrayList<>();
         for (int count : List.of(1, 2, 97, 400, 2500)) {
-            Subscriber subscriber = new Subscriber(node, lastId);
+            SseSubscriber subscriber = node.subscribe(lastId);
             for (int i = 0; i < count; i++) {
                 received.add(subscriber.next().getInteger("n"));
             }
-            lastId = subscriber.lastId;
+            lastId = subscriber.lastId();
         }
         assertThat(received.stream().sorted().toList())
                 .isEqualTo(IntStream.rangeClosed(1, 3000).boxed().toList());
@@ -145,11 +152,11 @@ final class EventResumeIT {
     @Test
     void changelogRunsAreReplayed() throws Exception {
         Node node = start("web1", Setup.REDIS);
-        String lastId = new Subscriber(node, "").lastId;
+        String lastId = node.subscribe("").lastId();
         append(3);
         node.trigger("one");
 
-        Subscriber subscriber = new Subscriber(node, lastId);
+        SseSubscriber subscriber = node.subscribe(lastId);
 
         assertThat(List.of(subscriber.next(), subscriber.next(), subscriber.next()))
                 .extracting(event -> event.getInteger("n"))
@@ -159,10 +166,10 @@ final class EventResumeIT {
     @Test
     void deletedEventsAreReportedByOneGap() throws Exception {
         Node node = start("web1", Setup.REDIS);
-        Subscriber before = new Subscriber(node, "");
+        SseSubscriber before = node.subscribe("");
         node.trigger("one");
         assertThat(before.names(2)).endsWith("released one");
-        String lastId = before.lastId;
+        String lastId = before.lastId();
         node.trigger("two");
         // Redis publishes released before its node has the reply, so this trigger may be queued first.
         List<String> events = new ArrayList<>();
@@ -171,30 +178,30 @@ final class EventResumeIT {
         }
         stores.redis().tell("XTRIM", "indexer:history", "MAXLEN", 1);
 
-        assertThat(new Subscriber(node, lastId).names(2)).containsExactly("gap expired", "released two");
-        assertThat(new Subscriber(node, "1-0").names(2)).containsExactly("gap expired", "released two");
+        assertThat(node.subscribe(lastId).names(2)).containsExactly("gap expired", "released two");
+        assertThat(node.subscribe("1-0").names(2)).containsExactly("gap expired", "released two");
     }
 
     @Test
     void whileRedisIsDownTheNodeSendsItsOwnEvents() throws Exception {
         Node node = start("web1", Setup.BOTH);
-        Subscriber subscriber = new Subscriber(node, "");
+        SseSubscriber subscriber = node.subscribe("");
         stores.redisServer().close();
         assertThat(subscriber.names(1)).containsExactly("store-down redis");
 
         node.trigger("one");
         assertThat(subscriber.names(2)).containsExactly("lock-won one", "released one");
-        assertThat(new Subscriber(node, subscriber.lastId).names(1)).containsExactly("gap unavailable");
+        assertThat(node.subscribe(subscriber.lastId()).names(1)).containsExactly("gap unavailable");
     }
 
     @Test
     void withoutRedisARestartIsAGap() throws Exception {
         Node node = start("web1", Setup.MEMORY);
-        Subscriber before = new Subscriber(node, "");
+        SseSubscriber before = node.subscribe("");
         node.trigger("one");
         assertThat(before.names(2)).endsWith("released one");
 
-        assertThat(new Subscriber(start("web1", Setup.MEMORY), before.lastId).names(1))
+        assertThat(start("web1", Setup.MEMORY).subscribe(before.lastId()).names(1))
                 .containsExactly("gap expired");
     }
 
@@ -240,51 +247,5 @@ final class EventResumeIT {
                                 .status()
                         == 200);
         return node;
-    }
-
-    /** Follows the rules of a browser's EventSource. Its connection ends with the node. */
-    private static final class Subscriber {
-        private final BufferedReader lines;
-        private String lastId;
-
-        Subscriber(Node node, String lastId) throws IOException {
-            this.lastId = lastId;
-            URLConnection request = URI.create(
-                            "http://127.0.0.1:" + node.embedded().httpPort() + "/api/events")
-                    .toURL()
-                    .openConnection();
-            if (!lastId.isEmpty()) {
-                request.setRequestProperty("Last-Event-ID", lastId);
-            }
-            lines = new BufferedReader(new InputStreamReader(request.getInputStream(), StandardCharsets.UTF_8));
-            assertThat(frame()).isEmpty();
-        }
-
-        List<String> names(int count) throws IOException {
-            List<String> names = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                JsonObject event = next();
-                String subject = event.getString("triggerId", event.getString("store", event.getString("reason")));
-                names.add(event.getString("event") + " " + subject);
-            }
-            return names;
-        }
-
-        JsonObject next() throws IOException {
-            String data = frame();
-            return data.isEmpty() ? next() : new JsonObject(data);
-        }
-
-        private String frame() throws IOException {
-            String data = "";
-            for (String line = lines.readLine(); !line.isEmpty(); line = lines.readLine()) {
-                if (line.startsWith("id: ")) {
-                    lastId = line.substring("id: ".length());
-                } else if (line.startsWith("data: ")) {
-                    data = line.substring("data: ".length());
-                }
-            }
-            return data;
-        }
     }
 }

@@ -102,7 +102,7 @@ class HistoryRoutesTest {
         JsonArray runs =
                 new JsonArray().add(JSON.write(SampleEvents.released())).add(JSON.write(SampleEvents.won()));
         JsonObject answer = get("/api/history?indexer=price");
-        assertThat((String) answer.remove("partial")).contains("redis is silent", "other nodes' disks");
+        assertThat((String) answer.remove("partial")).contains("redis is silent", "only its memory");
         assertEquals(new JsonObject().put("complete", false).put("events", runs), answer);
         assertEquals(3, get("/api/history?skips=true").getJsonArray("events").size());
         JsonObject newest = get("/api/history?limit=1");

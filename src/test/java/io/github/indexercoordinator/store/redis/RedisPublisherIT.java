@@ -138,8 +138,8 @@ class RedisPublisherIT {
         RedisPublisher.Script deaf = (script, keys, arguments) -> link.run(script, keys, arguments)
                 .compose(told -> answersLost.get() ? SILENCE : Future.succeededFuture());
         BlockingQueue<Runnable> later = new LinkedBlockingQueue<>();
-        RedisPublisher publisher =
-                new RedisPublisher(deaf, NAMES, JSON, 100, Duration.ofDays(7), RedisPublisherIT::ledger, later::add);
+        RedisPublisher publisher = new RedisPublisher(
+                deaf, NAMES, JSON, 100, Duration.ofDays(7), RedisPublisherIT::ledger, later::add, () -> {});
 
         publisher.publish(SampleEvents.won(), false);
         Runnable catchUp = Objects.requireNonNull(later.poll(20, TimeUnit.SECONDS));
@@ -164,7 +164,8 @@ class RedisPublisherIT {
                 100,
                 Duration.ofDays(7),
                 RedisPublisherIT::ledger,
-                task -> vertx.setTimer(50, due -> task.run()));
+                task -> vertx.setTimer(50, due -> task.run()),
+                () -> {});
         for (int i = 0; i < times; i++) {
             publisher.publish(event, false);
         }

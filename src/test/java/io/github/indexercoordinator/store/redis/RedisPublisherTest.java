@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.redis;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,9 +36,17 @@ class RedisPublisherTest {
     private final List<List<String>> calls = new ArrayList<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Deque<Runnable> later = new ArrayDeque<>();
+    private final AtomicInteger discarded = new AtomicInteger();
     private Future<?> answer = Future.succeededFuture();
     private final RedisPublisher publisher = new RedisPublisher(
-            this::run, NAMES, json, 50_000, Duration.ofDays(7), indexer -> "ledger:" + indexer, later::add);
+            this::run,
+            NAMES,
+            json,
+            50_000,
+            Duration.ofDays(7),
+            indexer -> "ledger:" + indexer,
+            later::add,
+            discarded::incrementAndGet);
 
     @BeforeEach
     void collectLog() {
@@ -158,6 +168,28 @@ class RedisPublisherTest {
         assertEquals(List.of(Level.WARN, Level.WARN), levels());
         assertTrue(log.list.get(0).getFormattedMessage().contains("connection refused"));
         assertTrue(log.list.get(1).getFormattedMessage().contains("1 dropped"));
+        assertThat(discarded).hasValue(1);
+    }
+
+    @Test
+    void eventsThatAreStillBufferedAtAStopAreLoggedAndReported() {
+        answer = SILENCE;
+        publisher.publish(SampleEvents.won(), false);
+        publisher.publish(SampleEvents.released(), false);
+        assertThat(discarded).hasValue(0);
+
+        assertThat(publisher.close().succeeded()).isTrue();
+        later.remove().run();
+
+        assertThat(discarded).hasValue(2);
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .endsWith(
+                        "stopping before Redis has stored all events: 2 discarded",
+                        "discarded the released event of price, run %s (%s): the node is stopping"
+                                .formatted(
+                                        SampleEvents.released().run().runId(),
+                                        SampleEvents.released().outcome().label()));
     }
 
     @Test

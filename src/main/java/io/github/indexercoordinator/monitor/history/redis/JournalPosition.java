@@ -21,7 +21,7 @@ record JournalPosition(long millis, List<Progress> streams) {
     /**
      * How far one stream has been read.
      *
-     * @param started whether the stream had an entry at or before this position
+     * @param started whether the stream had an entry at or before this position; only earlier releases use it
      * @param nextSequence the first unread sequence number within the millisecond
      */
     record Progress(boolean started, long nextSequence) {

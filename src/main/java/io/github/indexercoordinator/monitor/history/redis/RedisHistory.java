@@ -49,16 +49,12 @@ public record RedisHistory(
         Function<Request, Future<@Nullable Response>> redis, EventNames names, Configuration.HistorySettings retention)
         implements History {
     private static final RedisScript READ = RedisScript.ofResource("/lua/history.lua");
-    private static final RedisScript START = RedisScript.ofResource("/lua/history-start.lua");
+    private static final RedisScript COMPLETE_SINCE = RedisScript.ofResource("/lua/history-complete.lua");
     private static final int PIECE = 500;
     /** Covers a stream of the default length, which Redis trims only approximately. */
     private static final int MOST_PIECES = 102;
-    /** JSON escapes this character, so Redis only counts the entries. */
-    private static final String NO_EVENT = "\0";
     /** Text that every JSON encoder writes unchanged, so that Redis can search for it. */
     private static final Pattern PLAIN = Pattern.compile("[\\w.:-]+");
-    /** A request for exactly {@code history.keep} reaches Redis a moment later. */
-    private static final Duration KEEP_MARGIN = Duration.ofMinutes(1);
 
     @Override
     public Future<Page> read(Query query) {
@@ -79,12 +75,10 @@ public record RedisHistory(
                 .map(stream -> new Walk(stream, query.since(), needle, collector(query, events)).from(newest))
                 .toList();
         return Future.all(walks).compose(done -> {
-            Instant untrimmed =
-                    Collections.max(walks.stream().map(Future::result).toList());
+            Instant read = Collections.max(walks.stream().map(Future::result).toList());
             Instant needed = neededSince(Page.of(query, events, Optional.empty()));
-            // The other streams are often empty, so only the first one can show that data was lost.
-            return keptSince(streams.get(0), needed)
-                    .map(kept -> kept.isAfter(needed) && kept.isAfter(untrimmed) ? kept : untrimmed)
+            return completeSince(streams, needed)
+                    .map(complete -> complete.isAfter(needed) && complete.isAfter(read) ? complete : read)
                     .map(start -> Page.of(query, events, Optional.of(start)));
         });
     }
@@ -99,10 +93,14 @@ public record RedisHistory(
                 .orElseGet(() -> Instant.now().minus(retention.keep()));
     }
 
-    /** The given time, or a later one if the server may have lost data since. */
-    private Future<Instant> keptSince(String stream, Instant needed) {
-        Request request =
-                Request.cmd(Command.EVAL).arg(START.text()).arg(1).arg(stream).arg(Math.max(0, needed.toEpochMilli()));
+    /** The given time, or the later one since which these streams lack no event. */
+    private Future<Instant> completeSince(List<String> streams, Instant needed) {
+        Request request = Request.cmd(Command.EVAL)
+                .arg(COMPLETE_SINCE.text())
+                .arg(1 + streams.size())
+                .arg(names.completeness());
+        streams.forEach(request::arg);
+        request.arg(Math.max(0, needed.toEpochMilli())).arg(retention.maxLength());
         return redis.apply(request)
                 .map(reply -> Instant.ofEpochMilli(Objects.requireNonNull(reply).toLong()));
     }
@@ -128,11 +126,11 @@ public record RedisHistory(
         };
         Future<Instant> runs = new Walk(names.stream(), since, "", all).from("+");
         Future<Instant> skips = new Walk(names.skips(), since, "", all).from("+");
-        Future<Instant> kept = keptSince(names.stream(), since);
-        return Future.join(runs, skips, kept).map(done -> {
-            Instant completeSince = Collections.max(List.of(runs.result(), kept.result()));
-            return new Coverage(Optional.of(completeSince), Optional.empty());
-        });
+        // Afterwards, because the streams may be trimmed while they are read.
+        return Future.join(runs, skips)
+                .compose(done -> completeSince(List.of(names.stream()), since))
+                .map(complete -> Collections.max(List.of(runs.result(), complete)))
+                .map(complete -> new Coverage(Optional.of(complete), Optional.empty()));
     }
 
     /**
@@ -188,13 +186,12 @@ public record RedisHistory(
         }
     }
 
-    /** Goes back through one stream until its reader has enough, and finds out since when the stream is complete. */
+    /** Goes back through one stream until its reader has enough. */
     private final class Walk {
         private final String stream;
         private final Instant since;
         private final String needle;
         private final Predicate<EventEntry> reader;
-        private int scanned;
         private Optional<EventId> oldest = Optional.empty();
 
         /**
@@ -210,90 +207,42 @@ public record RedisHistory(
             this.reader = reader;
         }
 
-        /** Completes with the time since which no event is missing. */
+        /** Completes with the start of the period, or with a later time if the stream is too long to read. */
         Future<Instant> from(String newest) {
-            return read(newest, MOST_PIECES).compose(end -> switch (end) {
-                case SATISFIED -> Future.succeededFuture(since);
-                case TOO_FAR -> Future.succeededFuture(afterOldest());
-                case EXHAUSTED -> checkForTrimming(newest);
-            });
+            return read(newest, MOST_PIECES);
         }
 
-        private Future<End> read(String from, int piecesLeft) {
+        private Future<Instant> read(String from, int piecesLeft) {
             if (piecesLeft == 0) {
-                return Future.succeededFuture(End.TOO_FAR);
+                return Future.succeededFuture(
+                        Instant.ofEpochMilli(oldest.map(EventId::epochMillis).orElse(0L) + 1));
             }
-            return piece(from, since.toEpochMilli(), PIECE, needle).compose(piece -> {
-                int count = piece.get(0).toInteger();
+            return piece(from).compose(piece -> {
                 String last = piece.get(1).toString();
-                scanned += count;
                 oldest = EventId.parse(last).or(() -> oldest);
                 for (Response entry : piece.get(2)) {
                     if (!event(entry).map(reader::test).orElse(true)) {
-                        return Future.succeededFuture(End.SATISFIED);
+                        return Future.succeededFuture(since);
                     }
                 }
-                return count == PIECE ? read("(" + last, piecesLeft - 1) : Future.succeededFuture(End.EXHAUSTED);
+                return piece.get(0).toInteger() == PIECE
+                        ? read("(" + last, piecesLeft - 1)
+                        : Future.succeededFuture(since);
             });
         }
 
-        private Future<Response> piece(String from, long downTo, int count, String text) {
+        private Future<Response> piece(String from) {
             Request request = Request.cmd(Command.EVAL)
                     .arg(READ.text())
                     .arg(1)
                     .arg(stream)
                     .arg(from)
-                    .arg(downTo)
-                    .arg(count)
+                    .arg(since.toEpochMilli())
+                    .arg(PIECE)
                     .arg(Limits.EVENT_BYTES)
-                    .arg(text);
+                    .arg(needle);
             return redis.apply(request).map(reply -> Objects.requireNonNull(reply));
         }
-
-        /**
-         * A stream loses its oldest entries first, so one that is older than the period proves that nothing is missing.
-         * Otherwise the stream was trimmed if it has its maximum length. The documented ACL does not allow XLEN.
-         */
-        private Future<Instant> checkForTrimming(String newest) {
-            long millis = since.toEpochMilli();
-            Future<Boolean> hasOlder = millis <= 0
-                    ? Future.succeededFuture(false)
-                    : piece(Long.toString(millis - 1), 0, 1, NO_EVENT)
-                            .map(piece -> piece.get(0).toInteger() > 0);
-            return hasOlder.compose(older -> {
-                if (older) {
-                    return Future.succeededFuture(since);
-                }
-                if (newest.equals("+")) {
-                    return Future.succeededFuture(completeSince());
-                }
-                Walk whole = new Walk(stream, Instant.EPOCH, NO_EVENT, event -> true);
-                return whole.read("+", MOST_PIECES).map(end -> {
-                    scanned = whole.scanned;
-                    oldest = oldest.or(() -> whole.oldest);
-                    return completeSince();
-                });
-            });
-        }
-
-        /** Trimming by age leaves no trace. A query without a start asks only for what {@code history.keep} allows. */
-        private Instant completeSince() {
-            if (scanned >= retention.maxLength()) {
-                return afterOldest();
-            }
-            Instant kept = Instant.now().minus(retention.keep()).minus(KEEP_MARGIN);
-            return since.isAfter(Instant.EPOCH) && since.isBefore(kept) ? kept : since;
-        }
-
-        private Instant afterOldest() {
-            return Instant.ofEpochMilli(oldest.map(EventId::epochMillis).orElse(0L) + 1);
-        }
-    }
-
-    private enum End {
-        SATISFIED,
-        EXHAUSTED,
-        TOO_FAR
     }
 
     /** Others may write to the stream too: what is no event is passed over. */

@@ -17,6 +17,7 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import io.vertx.redis.client.Response;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,15 +34,14 @@ import java.util.function.Supplier;
 public final class RedisJournal implements EventJournal {
     private static final RedisScript READ = RedisScript.ofResource("/lua/history-after.lua");
     private static final int BATCH = 100;
-    private static final int FIRST_STREAM_IN_REPLY = 3;
+    private static final int FIRST_STREAM_IN_REPLY = 4;
     private static final Comparator<Entry> ORDER = Comparator.<Entry>comparingLong(
                     entry -> entry.id().epochMillis())
             .thenComparing(Entry::stream)
             .thenComparing(Entry::id);
 
-    private final Supplier<RedisLink> link;
-    private final EventNames names;
-    private final Supplier<Optional<String>> frequentJob;
+    private final RedisLink link;
+    private final Supplier<List<String>> keys;
     private final int maxLength;
     private final Map<Optional<EventId>, Future<Batch>> pending = new HashMap<>();
     private Future<?> lastRequest = Future.succeededFuture();
@@ -51,12 +51,17 @@ public final class RedisJournal implements EventJournal {
      *
      * @param frequentJob the job that has {@link FrequentRuns}, if any
      */
-    public RedisJournal(
-            Supplier<RedisLink> link, EventNames names, Supplier<Optional<String>> frequentJob, int maxLength) {
+    public RedisJournal(RedisLink link, EventNames names, Supplier<Optional<String>> frequentJob, int maxLength) {
         this.link = link;
-        this.names = names;
-        this.frequentJob = frequentJob;
+        this.keys = () -> keys(names, frequentJob.get());
         this.maxLength = maxLength;
+    }
+
+    /** The completeness marker, followed by the streams in the order of a {@link JournalPosition}. */
+    static List<String> keys(EventNames names, Optional<String> frequentJob) {
+        List<String> keys = new ArrayList<>(List.of(names.completeness(), names.stream(), names.skips()));
+        frequentJob.ifPresent(job -> keys.add(FrequentRuns.stream(names.stream(), job)));
+        return keys;
     }
 
     @Override
@@ -78,24 +83,20 @@ public final class RedisJournal implements EventJournal {
                 Integer.toString(BATCH),
                 Integer.toString(Limits.EVENT_BYTES),
                 Integer.toString(maxLength));
-        List<String> streams = new ArrayList<>(List.of(names.stream(), names.skips()));
-        frequentJob.get().ifPresent(job -> streams.add(FrequentRuns.stream(names.stream(), job)));
-        return link.get().run(READ, streams, arguments).map(reply -> {
+        return link.run(READ, keys.get(), arguments).map(reply -> {
             Response window = Objects.requireNonNull(reply);
             Batch batch = batch(window, position.orElse(JournalPosition.START));
-            return position.isPresent() ? batch : new Batch(false, List.of(), batch.end(), false);
+            return position.isPresent() ? batch : new Batch(Optional.empty(), List.of(), batch.end(), false);
         });
     }
 
     private static Batch batch(Response window, JournalPosition requested) {
         JournalPosition position = requested.at(window.get(0).toLong());
         List<Entry> entries = new ArrayList<>();
-        boolean gap = false;
         for (int index = 0; index < window.size() - FIRST_STREAM_IN_REPLY; index++) {
             StreamWindow stream = StreamWindow.of(window.get(FIRST_STREAM_IN_REPLY + index), index);
-            Progress progress = position.streams().get(index);
-            gap |= stream.hasGapAfter(progress);
-            position = position.with(index, stream.resume(progress));
+            long nextSequence = position.streams().get(index).nextSequence();
+            position = position.with(index, new Progress(stream.hasOlder(), nextSequence));
             entries.addAll(stream.entries());
         }
         entries.removeIf(position::hasPassed);
@@ -107,29 +108,28 @@ public final class RedisJournal implements EventJournal {
             EventId id = position.id();
             parse(entry.text()).ifPresent(event -> events.add(new EventEntry(id, event)));
         }
+        long last = window.get(1).toLong();
         boolean more = window.get(2).toBoolean();
-        EventId end = (more ? position.at(window.get(1).toLong() + 1) : position).id();
+        // A position in the future comes from a different clock, for example that of a former primary.
+        long lostUntil =
+                requested.millis() > last ? requested.millis() : window.get(3).toLong();
+        Optional<Instant> gap =
+                requested.millis() <= lostUntil ? Optional.of(Instant.ofEpochMilli(lostUntil)) : Optional.empty();
+        // Moving past the loss keeps the next read from reporting it again.
+        long next = more ? last + 1 : Math.max(position.millis(), Math.min(lostUntil + 1, last));
+        EventId end = position.at(next).id();
         return new Batch(gap, events, end, more);
     }
 
-    private record StreamWindow(boolean hasOlder, boolean full, List<Entry> entries) {
+    private record StreamWindow(boolean hasOlder, List<Entry> entries) {
         static StreamWindow of(Response stream, int index) {
-            List<Entry> entries = stream.get(2).stream()
+            List<Entry> entries = stream.get(1).stream()
                     .map(entry -> new Entry(
                             EventId.parse(entry.get(0).toString()).orElseThrow(),
                             index,
                             entry.get(1).toString()))
                     .toList();
-            return new StreamWindow(stream.get(0).toBoolean(), stream.get(1).toBoolean(), entries);
-        }
-
-        /** Streams lose their oldest entries first, so nothing is missing while an entry that was read remains. */
-        boolean hasGapAfter(Progress progress) {
-            return !hasOlder && (progress.started() || full);
-        }
-
-        Progress resume(Progress progress) {
-            return new Progress(hasOlder, progress.nextSequence());
+            return new StreamWindow(stream.get(0).toBoolean(), entries);
         }
     }
 

@@ -1,0 +1,87 @@
+package io.github.indexercoordinator.node;
+
+import io.github.indexercoordinator.event.EventId;
+import io.github.indexercoordinator.monitor.fleet.members.Membership;
+import io.github.indexercoordinator.monitor.history.History;
+import io.github.indexercoordinator.monitor.history.redis.LossReporter;
+import io.github.indexercoordinator.store.link.RedisLink;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a node's {@link LossReporter} for each Redis server, and passes it what the node observes. Thread-safe. */
+final class LossReporters {
+    private static final Logger LOG = LoggerFactory.getLogger(LossReporters.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private final Vertx vertx;
+    private final Map<String, RedisLink> links;
+    private final Map<RedisLink, LossReporter> reporters = new HashMap<>();
+    private volatile boolean left;
+
+    /** @param links the connection to each Redis server, by store name */
+    LossReporters(Vertx vertx, Map<String, RedisLink> links, Function<RedisLink, LossReporter> reporter) {
+        this.vertx = vertx;
+        this.links = links;
+        links.values().forEach(link -> reporters.put(link, reporter.apply(link)));
+    }
+
+    /** Reports until {@link #leave}. */
+    void start() {
+        reporters.values().forEach(this::keepReporting);
+    }
+
+    private void keepReporting(LossReporter reporter) {
+        reporter.renew()
+                .onFailure(cause -> LOG.debug("could not report on lost events: {}", cause.getMessage()))
+                .onComplete(done -> {
+                    if (!left) {
+                        vertx.setTimer(CHECK_INTERVAL.toMillis(), due -> keepReporting(reporter));
+                    }
+                });
+    }
+
+    /** Reports the newest run on disk from before the node's start, in the background. */
+    void reportEarlierRun(History disk, Instant nodeStart) {
+        if (reporters.isEmpty()) {
+            return;
+        }
+        History.Query newest = new History.Query(Optional.empty(), Instant.EPOCH, 1, /* skips= */ false)
+                .olderThan(new EventId(nodeStart.toEpochMilli(), 0));
+        disk.read(newest)
+                .compose(page -> Future.join(page.events().stream()
+                        .map(event -> Instant.ofEpochMilli(event.id().epochMillis()))
+                        .flatMap(at -> reporters.values().stream().map(reporter -> reporter.reportEarlierRun(at)))
+                        .toList()))
+                .onFailure(cause -> LOG.debug("could not report the last run on disk: {}", cause.getMessage()));
+    }
+
+    LossReporter of(RedisLink link) {
+        return Objects.requireNonNull(reporters.get(link));
+    }
+
+    /** Notes that a lock store has gone down or has come back. */
+    void observeOutage(String store) {
+        Optional.ofNullable(links.get(store)).map(this::of).ifPresent(LossReporter::observeLoss);
+    }
+
+    /** Notes the outages that only other nodes have, including nodes of earlier releases. */
+    void observeFleet(Membership nodes) {
+        links.forEach((store, link) -> of(link).observeFleet(nodes.anyLacks(store)));
+    }
+
+    /** Reports that this node has no more events to publish. Never fails. */
+    Future<?> leave() {
+        left = true;
+        return Future.join(reporters.values().stream().map(LossReporter::leave).toList())
+                .otherwiseEmpty();
+    }
+}

@@ -1,0 +1,72 @@
+package io.github.indexercoordinator.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.json.JsonObject;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads {@code /api/events} by the rules of a browser's EventSource. Its connection ends with the node. */
+final class SseSubscriber {
+    private final BufferedReader lines;
+    private String lastId;
+
+    /** @param lastId empty for a new subscriber */
+    SseSubscriber(int port, String lastId) throws IOException {
+        this.lastId = lastId;
+        URLConnection request =
+                URI.create("http://127.0.0.1:" + port + "/api/events").toURL().openConnection();
+        if (!lastId.isEmpty()) {
+            request.setRequestProperty("Last-Event-ID", lastId);
+        }
+        lines = new BufferedReader(new InputStreamReader(request.getInputStream(), StandardCharsets.UTF_8));
+        assertThat(frame()).isEmpty();
+    }
+
+    String lastId() {
+        return lastId;
+    }
+
+    /** The next events, each as its name followed by its trigger id, store or reason. */
+    List<String> names(int count) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            JsonObject event = next();
+            String subject = event.getString("triggerId", event.getString("store", event.getString("reason")));
+            names.add(event.getString("event") + " " + subject);
+        }
+        return names;
+    }
+
+    /** The next events, until each of these has arrived. */
+    List<String> namesUntil(String... expected) throws IOException {
+        List<String> names = new ArrayList<>();
+        while (!names.containsAll(List.of(expected))) {
+            names.addAll(names(1));
+        }
+        return names;
+    }
+
+    JsonObject next() throws IOException {
+        String data = frame();
+        return data.isEmpty() ? next() : new JsonObject(data);
+    }
+
+    private String frame() throws IOException {
+        String data = "";
+        for (String line = lines.readLine(); !line.isEmpty(); line = lines.readLine()) {
+            if (line.startsWith("id: ")) {
+                lastId = line.substring("id: ".length());
+            } else if (line.startsWith("data: ")) {
+                data = line.substring("data: ".length());
+            }
+        }
+        return data;
+    }
+}
