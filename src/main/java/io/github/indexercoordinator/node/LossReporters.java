@@ -68,9 +68,9 @@ final class LossReporters {
         return Objects.requireNonNull(reporters.get(link));
     }
 
-    /** Notes that a lock store has gone down or has come back. */
-    void observeOutage(String store) {
-        Optional.ofNullable(links.get(store)).map(this::of).ifPresent(LossReporter::observeLoss);
+    /** Empty if the lock store is not a Redis server. */
+    Optional<LossReporter> ofStore(String store) {
+        return Optional.ofNullable(links.get(store)).map(this::of);
     }
 
     /** Notes the outages that only other nodes have, including nodes of earlier releases. */

@@ -15,6 +15,7 @@ import io.github.indexercoordinator.magento.MagentoModule;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.monitor.history.redis.LossReporter;
 import io.github.indexercoordinator.monitor.metrics.LastSuccesses;
 import io.github.indexercoordinator.monitor.metrics.NodeMetrics;
 import io.github.indexercoordinator.monitor.metrics.RunTraces;
@@ -213,7 +214,7 @@ final class Node implements StoreHealth.Listener {
     @Override
     public void up(String store) {
         constructed.future().onSuccess(ready -> {
-            history.losses().observeOutage(store);
+            history.losses().ofStore(store).ifPresent(LossReporter::observeUp);
             events.publish(new StoreUp(host.wallClock().instant(), store), false);
             readPastSuccesses();
             events.reconnected();
@@ -223,7 +224,7 @@ final class Node implements StoreHealth.Listener {
     @Override
     public void down(String store, String error) {
         constructed.future().onSuccess(ready -> {
-            history.losses().observeOutage(store);
+            history.losses().ofStore(store).ifPresent(LossReporter::observeDown);
             events.publish(new StoreDown(host.wallClock().instant(), store, error), false);
         });
     }

@@ -105,7 +105,7 @@ final class FullOutputIT {
         try (Site site = new Site("full-output")) {
             site.startRedis();
             // The stream forgets the nightly run, too.
-            String settings = settings("redis: { uris: ['%s'] }\nhistory: { maxLength: 100 }"
+            String settings = settings("redis: { uris: ['%s'], commandTimeout: 5s }\nhistory: { maxLength: 100 }"
                     .formatted(site.redis().uri()));
             site.startNodes(settings, "web1", "web2");
             assertThat(onWeb2(settings, "trigger nightly --wait").exitCode()).isZero();

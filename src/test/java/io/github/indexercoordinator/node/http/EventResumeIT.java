@@ -103,7 +103,7 @@ final class EventResumeIT {
 
             Node node = nodes.get(nodes.size() - 1);
             String lastId = node.subscribe("").lastId();
-            first.close();
+            first.kill();
             assertThat(node.subscribe(lastId).names(1)).containsExactly("gap unavailable");
             String history =
                     new RawHttp(node.embedded().httpPort()).get("/api/history").body();

@@ -7,8 +7,10 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -35,6 +37,7 @@ public final class LossReporter {
     private final AtomicLong observedLosses = new AtomicLong();
     private final AtomicLong reportedLosses = new AtomicLong();
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
+    private final AtomicBoolean inOutage = new AtomicBoolean();
     private volatile long lastReportNanos = startNanos;
     private volatile Optional<Instant> earlierRun = Optional.empty();
     private boolean otherNodeWasCutOff;
@@ -60,9 +63,27 @@ public final class LossReporter {
         this.maxLength = maxLength;
     }
 
-    /** Notes that events up to now may be missing, because of an outage or a discarded event. */
+    /** Notes that events up to now may be missing, for example because one was discarded. */
     public void observeLoss() {
         observedLosses.incrementAndGet();
+    }
+
+    /**
+     * Notes that the server is down. Before the first report this proves nothing: the nodes of a new fleet may start
+     * before Redis does, and their events are still buffered.
+     */
+    public void observeDown() {
+        if (stage.get() == Stage.JOINED) {
+            inOutage.set(true);
+            observeLoss();
+        }
+    }
+
+    /** Notes that the server is back. The loss lasts until now, even if a report has got through meanwhile. */
+    public void observeUp() {
+        if (inOutage.getAndSet(false)) {
+            observeLoss();
+        }
     }
 
     /** Notes whether a node's heartbeat, which MySQL may have delivered, says that it cannot reach this server. */
@@ -99,7 +120,7 @@ public final class LossReporter {
 
     private Future<?> report() {
         stage.compareAndSet(Stage.NEW, Stage.JOINING);
-        return switch (stage.get()) {
+        return switch (Objects.requireNonNull(stage.get())) {
             case NEW, JOINING -> send("join");
             case JOINED -> send("stay");
             case LEFT -> Future.succeededFuture();

@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventJournal;
@@ -63,10 +64,22 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aLossIsReportedOnceAndLaterPeriodsAreComplete() throws Exception {
+    void aNewFleetMayStartBeforeRedis() {
+        LossReporter web1 = new LossReporter(link, "web1", NAMES, Optional::empty, MAX_LENGTH);
+        web1.observeDown();
+        answer(web1.flush());
+        web1.observeUp();
+        answer(web1.flush());
+
+        assertThat(page(link, Instant.EPOCH).complete()).isTrue();
+    }
+
+    @Test
+    void anOutageIsReportedOnceAndLaterPeriodsAreComplete() throws Exception {
         LossReporter web1 = join("web1");
         EventId position = position(link);
-        web1.observeLoss();
+        web1.observeDown();
+        web1.observeUp();
         answer(web1.flush());
 
         assertOneGap(link, position);
@@ -176,6 +189,7 @@ final class CompletenessRuleIT {
         return closedWith(vertx, new RedisLink(vertx, address, new Random(1), LinkListener.NONE), RedisLink::close);
     }
 
+    @CanIgnoreReturnValue
     private LossReporter join(String node) {
         LossReporter reporter = new LossReporter(link, node, NAMES, Optional::empty, MAX_LENGTH);
         answer(reporter.flush());
