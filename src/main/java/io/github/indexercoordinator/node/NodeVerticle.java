@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,8 @@ public final class NodeVerticle extends VerticleBase {
     /**
      * Creates a node that starts when it is deployed, and keeps the jobs of this configuration.
      *
+     * @param configuration the node's configuration
+     * @param host the host's clocks, launcher and meter registry
      * @param httpToken required by the HTTP routes that change state or return output
      */
     public NodeVerticle(Configuration configuration, HostResources host, Secret httpToken) {
@@ -73,6 +76,9 @@ public final class NodeVerticle extends VerticleBase {
     /**
      * Creates a node that also follows changes to Magento's indexers, if {@code magento.discover} is set.
      *
+     * @param configuration the node's configuration
+     * @param host the host's clocks, launcher and meter registry
+     * @param httpToken required by the HTTP routes that change state or return output
      * @param discovery evaluates the configuration's text again, so it needs the environment that first loaded it
      */
     public NodeVerticle(
@@ -94,12 +100,14 @@ public final class NodeVerticle extends VerticleBase {
     /**
      * Makes the node store its runs and their output in this directory, within the {@code output} settings. Without
      * this call, it keeps them only in memory. Call it before the deployment.
+     *
+     * @param directory the node's state directory
      */
     public void storeRunsIn(Path directory) {
         stateDirectory = Optional.of(directory);
     }
 
-    /** The active configuration, which a {@link Reloader} replaces. */
+    /** {@return the active configuration} */
     public LiveConfiguration configuration() {
         return configuration;
     }
@@ -109,7 +117,11 @@ public final class NodeVerticle extends VerticleBase {
         return jobs == null ? Future.failedFuture("the node has not started") : jobs.apply(next);
     }
 
-    /** Succeeds when every store connection is open or has failed once. Call it after the deployment. */
+    /**
+     * Waits for the stores. Call it after the deployment.
+     *
+     * @return succeeds when every store connection is open or has failed once
+     */
     public Future<?> connectionsTried() {
         Node node = Objects.requireNonNull(parts);
         List<Future<?>> attempts = new ArrayList<>(node.stores.firstAttempts());
@@ -118,17 +130,21 @@ public final class NodeVerticle extends VerticleBase {
         return Future.join(attempts).otherwiseEmpty();
     }
 
-    /** The port of the HTTP API, once the node has started. May be called from any thread. */
+    /** {@return the port of the HTTP API, once the node has started; may be read from any thread} */
     public int httpPort() {
         return httpPort;
     }
 
     /**
-     * Fails if a part cannot start, an address is in use, or Redis cannot work as configured. The parts that have
-     * started by then are stopped first.
+     * Fails if a part cannot start, an address is in use, Redis cannot work as configured, or a library is
+     * incompatible. The parts that have started by then are stopped first.
      */
     @Override
     public Future<?> start() {
+        Optional<IllegalStateException> unsupported = VertxRequirements.unmetFor(configuration.current());
+        if (unsupported.isPresent()) {
+            return Future.failedFuture(unsupported.get());
+        }
         Node node = new Node(vertx, configuration, host, () -> Objects.requireNonNull(registry), stateDirectory);
         parts = node;
         stopping = null;
@@ -150,13 +166,32 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(listening -> node.stores.redis().checkSetup())
                 // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
                 .compose(checked -> deploy(node.fleet.monitor(), FleetSide.deployment(), reporters))
-                .onSuccess(deployed -> {
+                .compose(deployed -> node.stores.checkLibraries())
+                .onSuccess(checked -> {
+                    registerInVertx();
                     httpPort = http.port();
                     node.history.start();
                     node.readPastSuccesses();
                     warnAboutTimeZones();
                 })
                 .recover(failure -> stop().transform(stopped -> Future.failedFuture(failure)));
+    }
+
+    /** The names of the nodes that run on this Vert.x instance, by deployment. */
+    private Map<String, String> nodesInVertx() {
+        return vertx.sharedData().getLocalMap("indexer.nodes");
+    }
+
+    private void registerInVertx() {
+        Map<String, String> nodes = nodesInVertx();
+        String name = configuration.current().node();
+        nodes.put(deploymentID(), name);
+        if (nodes.size() > 1) {
+            LOG.warn(
+                    "node {} shares its Vertx instance with another node,"
+                            + " so they take each other's triggers and events; give each node its own Vertx",
+                    name);
+        }
     }
 
     private List<Rediscovery> rediscovery() {
@@ -246,6 +281,7 @@ public final class NodeVerticle extends VerticleBase {
                 .eventually(() -> withSocket(node, LocalSocket::close))
                 .eventually(node.events::close)
                 .andThen(closed -> node.magento.stop())
+                .andThen(closed -> nodesInVertx().remove(deploymentID()))
                 .eventually(node.servers::close);
     }
 

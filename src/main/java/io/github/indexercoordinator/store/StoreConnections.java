@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlSessions;
 import io.github.indexercoordinator.store.memory.MemoryLockStore;
@@ -203,6 +204,17 @@ public final class StoreConnections {
                 .compose(checked -> attempts.stream().anyMatch(Future::succeeded)
                         ? Future.succeededFuture()
                         : Future.failedFuture(connectionErrors()));
+    }
+
+    /** Fails if a first attempt to connect has ended in a linkage error. Does not wait for any attempt. */
+    public Future<Void> checkLibraries() {
+        for (Future<Void> attempt : firstAttempts()) {
+            if (attempt.cause() instanceof LinkFailure failure && failure.isLinkageError()) {
+                return Future.failedFuture(
+                        new IllegalStateException(failure.getMessage() + "; " + LinkFailure.LINKAGE_ADVICE));
+            }
+        }
+        return Future.succeededFuture();
     }
 
     /** The result of the first attempt to connect, for each lock store. */

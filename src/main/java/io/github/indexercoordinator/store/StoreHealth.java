@@ -87,7 +87,8 @@ public final class StoreHealth {
                 status(store).filter(known -> !known.isUp()).map(Status::since).orElseGet(this::now);
         @Nullable Status before = stores.put(store, new Status(false, since, Optional.of(error)));
         first(store).tryFail(cause);
-        if (before == null || before.isUp()) {
+        // The link logs a linkage error, which is no outage of the store.
+        if ((before == null || before.isUp()) && !cause.isLinkageError()) {
             listener.down(store, error);
         }
     }

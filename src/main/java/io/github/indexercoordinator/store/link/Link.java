@@ -348,7 +348,9 @@ final class Link<S extends Link.Session> {
                     "{} ({}); {}",
                     cause.getMessage(),
                     server.name(),
-                    server.advice().apply(cause.code()));
+                    cause.isLinkageError()
+                            ? LinkFailure.LINKAGE_ADVICE
+                            : server.advice().apply(cause.code()));
         } else {
             // Not a warning, which each of a node's connections would repeat. The store's user reports the outage.
             LOG.info("{} ({}); reconnecting", cause.getMessage(), server.name());

@@ -14,6 +14,10 @@ import javax.net.ssl.SSLException;
 public final class LinkFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /** What to do about a {@linkplain #isLinkageError linkage error}. */
+    public static final String LINKAGE_ADVICE =
+            "use the versions of Vert.x and Netty that indexer-coordinator depends on";
+
     /** What is known of the command's effect. */
     public enum Kind {
         /** The command never left this process, so it is safe to send again. */
@@ -28,6 +32,8 @@ public final class LinkFailure extends Exception {
 
     /** The code for a server that does not match the configuration, such as a sentinel in place of a primary. */
     static final String UNFIT = "UNFIT";
+
+    private static final String LINKAGE = "LINKAGE";
 
     private final Kind kind;
     private final String code;
@@ -61,6 +67,11 @@ public final class LinkFailure extends Exception {
         return code.equals(UNFIT);
     }
 
+    /** Whether a library on the class path is incompatible. That says nothing about the server. */
+    public boolean isLinkageError() {
+        return code.equals(LINKAGE);
+    }
+
     /** Whether the host name of a server could not be resolved. */
     public boolean isUnknownHost() {
         return unknownHost;
@@ -73,6 +84,14 @@ public final class LinkFailure extends Exception {
 
     /** Converts the errors that both client libraries share: network, TLS and unreadable files. */
     static LinkFailure of(Throwable cause) {
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            if (each instanceof LinkageError) {
+                return new LinkFailure(
+                        Kind.FAULT,
+                        LINKAGE,
+                        "a library on the class path is incompatible (" + FailureText.printable(each.toString()) + ")");
+            }
+        }
         Throwable root = FailureText.rootCause(cause);
         String words = FailureText.printable(FailureText.describe(root));
         if (cause instanceof SSLException || root instanceof SSLException || root instanceof GeneralSecurityException) {
