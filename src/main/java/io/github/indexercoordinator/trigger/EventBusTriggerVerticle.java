@@ -10,11 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives triggers on the local event bus, as a String or a JsonObject in the format of {@link TriggerParser}. The
+ * Receives triggers on the event bus, as a String or a JsonObject in the format of {@link TriggerParser}. The
  * reply to a request is the decision, or an array of decisions if the message named several jobs.
  */
 public final class EventBusTriggerVerticle extends VerticleBase {
     public static final String ADDRESS = "indexer.trigger";
+
+    /** Unlike {@link #ADDRESS}, it is reachable from every member of a Vert.x cluster. */
+    static final String FLEET_ADDRESS = "indexer.fleet.trigger";
 
     private static final String SOURCE = "eventbus";
 
@@ -28,7 +31,9 @@ public final class EventBusTriggerVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        return vertx.eventBus().localConsumer(ADDRESS, this::take).completion();
+        return Future.all(
+                vertx.eventBus().localConsumer(ADDRESS, this::take).completion(),
+                vertx.eventBus().consumer(FLEET_ADDRESS, this::take).completion());
     }
 
     private void take(Message<Object> message) {

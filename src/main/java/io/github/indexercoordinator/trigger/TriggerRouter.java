@@ -64,7 +64,9 @@ public final class TriggerRouter {
 
     /** The event bus address at which a job receives {@link Trigger#toJson} and replies with its decision. */
     public static String address(String job) {
-        return "indexer." + job + ".trigger";
+        String address = "indexer." + job + ".trigger";
+        // A job named "fleet" must not receive the triggers of all jobs.
+        return address.equals(EventBusTriggerVerticle.FLEET_ADDRESS) ? address + ".job" : address;
     }
 
     /**
