@@ -238,7 +238,7 @@ indexers:
 
   # A job that sets every key:
   #my_indexer:
-  #  command: [bin/magento, "indexer:reindex", "{indexer}"]
+  #  command: [bin/magento, "indexer:reindex", "{indexer}"] # [] if exec or a Java handler does the work
   #  directory: /var/www/html
   #  env: { MAGE_INDEXER_THREADS_COUNT: "4" }
   #  timeout: 2h

@@ -3,5 +3,4 @@ redis: { topology: none }
 http: { port: 0 }
 indexers:
   report:
-    command: [echo, writing the report]
-    directory: .
+    command: [] # The application's handler does the work.

@@ -75,7 +75,7 @@ export class Details {
     return [
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
       ...(indexer.removed ? [["Removed", "The job is no longer in the configuration. It is listed until this run ends."]] : []),
-      ["Command", lock?.command ?? "hidden until you enter the token"],
+      ["Command", lock?.command === "" ? "none" : (lock?.command ?? "hidden until you enter the token")],
       ...(lock?.lastRun && !lock.lastRun.scope ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
       ...(lock?.held ? [["Lock holder", holder(lock)], ["Lease", alive(indexer, now)]] : []),
       ...(intoRun(indexer, now) !== null ? [["Progress", progress(indexer, now)]] : []),

@@ -8,7 +8,7 @@ export function whySkipped(skip) {
   const reasons = {
     held: held,
     recent: () => "a run had started less than minInterval before",
-    "not-eligible": () => `${node(skip)} is not one of the job's nodes`,
+    "not-eligible": () => `${node(skip)} is not one of the job's nodes, or lacks its handler`,
     duplicate: () => "a trigger with this id had already run",
     pending: () => "a run was already queued",
     paused: () => "it was paused",

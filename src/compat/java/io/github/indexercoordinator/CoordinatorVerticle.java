@@ -15,10 +15,18 @@ import io.vertx.core.VerticleBase;
 public final class CoordinatorVerticle extends VerticleBase {
     private final NodeVerticle node;
 
+    /**
+     * Creates a node that starts when it is deployed.
+     *
+     * @param configuration the node's configuration
+     * @param host the host's clocks, launcher and meter registry
+     * @param httpToken required by the HTTP routes that change state or return output
+     */
     public CoordinatorVerticle(Configuration configuration, HostResources host, Secret httpToken) {
         node = new NodeVerticle(configuration, host.current(), httpToken);
     }
 
+    /** {@return the port of the HTTP API, once the node has started} */
     public int httpPort() {
         return node.httpPort();
     }

@@ -12,6 +12,11 @@ import java.util.Optional;
 /**
  * What a node needs from its host. {@code tracing} is ignored: traces go to {@code GlobalOpenTelemetry}.
  *
+ * @param clock the host's boot clock
+ * @param wallClock supplies the times of events and schedules
+ * @param launcher starts commands under the guard
+ * @param metrics the registry behind {@code /metrics}
+ * @param tracing ignored
  * @deprecated Use {@code EmbeddedNode} or {@code node.HostResources}.
  */
 @Deprecated(since = "0.2.0")
@@ -21,6 +26,13 @@ public record HostResources(
         CommandLauncher launcher,
         PrometheusMeterRegistry metrics,
         Optional<OpenTelemetry> tracing) {
+    /**
+     * Uses a new meter registry.
+     *
+     * @param clock the host's boot clock
+     * @param wallClock supplies the times of events and schedules
+     * @param launcher starts commands under the guard
+     */
     public HostResources(BootClock clock, Clock wallClock, CommandLauncher launcher) {
         this(clock, wallClock, launcher, NodeRegistry.empty(), Optional.empty());
     }

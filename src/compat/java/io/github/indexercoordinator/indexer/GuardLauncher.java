@@ -17,6 +17,12 @@ import java.util.function.Consumer;
 public final class GuardLauncher implements CommandLauncher {
     private final io.github.indexercoordinator.guard.GuardLauncher launcher;
 
+    /**
+     * Creates a launcher for this host.
+     *
+     * @param tools the programs that the guard needs
+     * @param clock the host's boot clock
+     */
     public GuardLauncher(GuardTools tools, BootClock clock) {
         launcher = new io.github.indexercoordinator.guard.GuardLauncher(tools.current(), clock);
     }

@@ -15,6 +15,7 @@ public final class SystemBootClock implements BootClock {
 
     private SystemBootClock() {}
 
+    /** {@return the boot clock of this host} */
     public static SystemBootClock ofThisHost() {
         return new SystemBootClock();
     }

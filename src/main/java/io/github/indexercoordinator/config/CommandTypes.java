@@ -18,6 +18,14 @@ final class CommandTypes {
         return new ValueType<>(ValueType.Form.JSON_LIST, CommandTypes::command, String::valueOf);
     }
 
+    /** The same, or an empty list for a job without a command of its own. */
+    static ValueType<List<String>> jobCommand() {
+        return new ValueType<>(
+                ValueType.Form.JSON_LIST,
+                given -> given instanceof Given.Items list && list.items().isEmpty() ? List.of() : command(given),
+                String::valueOf);
+    }
+
     /** Variables for a command: names and texts. The texts may be secret, so only the names are shown. */
     static ValueType<Map<String, String>> variables() {
         return new ValueType<>(

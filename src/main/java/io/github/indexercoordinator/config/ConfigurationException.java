@@ -2,18 +2,23 @@ package io.github.indexercoordinator.config;
 
 import java.util.List;
 
-/** A configuration that cannot be used; the message names every fault, each with its place and what would be right. */
+/** The configuration is invalid. The message lists every fault, with its location and remedy. */
 public final class ConfigurationException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient List<String> faults;
 
+    /**
+     * Reports one or more faults.
+     *
+     * @param faults one line for each
+     */
     public ConfigurationException(List<String> faults) {
         super(String.join("\n", faults));
         this.faults = List.copyOf(faults);
     }
 
-    /** The faults, a line each, in the order of the file. */
+    /** {@return one line for each fault, in the order of the file} */
     public List<String> faults() {
         return faults;
     }

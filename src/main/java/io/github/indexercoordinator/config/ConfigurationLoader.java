@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the configuration, reads it with the environment laid over it, and checks all of it. Blocks on files. */
+/**
+ * Finds the configuration file, applies the {@code COORDINATOR_*} variables, and validates the result. Loading blocks.
+ */
 public final class ConfigurationLoader implements ConfigurationSource {
     /** The file of the Debian package, which is found without {@code -c}. */
     public static final Path OF_SYSTEM = Path.of("/etc/indexer-coordinator/coordinator.yaml");
@@ -22,10 +24,12 @@ public final class ConfigurationLoader implements ConfigurationSource {
     private final Installations installations;
 
     /**
-     * A loader for a given surrounding.
+     * Creates a loader that rejects {@code magento.root}.
      *
-     * @param elsewhere files to look for when neither the caller, nor the environment, nor the working directory has one
-     * @param hostName asked when no node name is configured
+     * @param environment the environment variables
+     * @param workingDirectory the base of relative paths
+     * @param elsewhere the files to search if neither the caller nor the environment names one
+     * @param hostName supplies the node's name if none is configured
      */
     public ConfigurationLoader(
             Map<String, String> environment, Path workingDirectory, List<Path> elsewhere, Supplier<String> hostName) {
@@ -34,7 +38,15 @@ public final class ConfigurationLoader implements ConfigurationSource {
         });
     }
 
-    /** The same, with a reader of installations of Magento. */
+    /**
+     * Creates a loader that can read Magento installations.
+     *
+     * @param environment the environment variables
+     * @param workingDirectory the base of relative paths
+     * @param elsewhere the files to search if neither the caller nor the environment names one
+     * @param hostName supplies the node's name if none is configured
+     * @param installations reads the Magento installation that the file names
+     */
     public ConfigurationLoader(
             Map<String, String> environment,
             Path workingDirectory,
@@ -48,7 +60,13 @@ public final class ConfigurationLoader implements ConfigurationSource {
         this.installations = installations;
     }
 
-    /** A loader for this process. */
+    /**
+     * Creates a loader with this process's environment. If no file is named, it searches next to the program and then
+     * {@link #OF_SYSTEM}, but not the working directory.
+     *
+     * @param installations reads the Magento installation that the file names
+     * @return the loader
+     */
     public static ConfigurationLoader ofProcess(Installations installations) {
         Path workingDirectory = Path.of("").toAbsolutePath();
         return new ConfigurationLoader(
@@ -56,9 +74,9 @@ public final class ConfigurationLoader implements ConfigurationSource {
     }
 
     /**
-     * The configuration in the file given, or else found.
+     * Loads the configuration for running a node.
      *
-     * @param file relative to the working directory; null: search
+     * @param file relative to the working directory; null to search the default locations
      * @throws ConfigurationException if there is none, or with every fault in it
      */
     @Override
@@ -73,8 +91,11 @@ public final class ConfigurationLoader implements ConfigurationSource {
     }
 
     /**
-     * Reads the Magento installation again. Edits to the files since they were loaded are ignored: they wait for a reload.
+     * Reads the Magento installation again. Edits to the files since they were loaded are ignored: they wait for a
+     * reload.
      *
+     * @param active the configuration in use
+     * @return the configuration with Magento's current indexers
      * @throws ConfigurationException if the installation cannot be read or conflicts with the file
      */
     public Configuration rediscover(Configuration active) throws ConfigurationException {

@@ -3,18 +3,26 @@ package io.github.indexercoordinator.config;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a configuration, each time anew. Blocks. */
+/** Loads a configuration. Each call reads the files again, and blocks. */
 @FunctionalInterface
 public interface ConfigurationSource {
     /**
-     * Reads it.
+     * Loads the configuration for running a node.
      *
-     * @param file null: the first of the usual places
+     * @param file null to search the default locations
+     * @return the validated configuration
      * @throws ConfigurationException if there is none, or it cannot be used
      */
     Configuration load(@Nullable Path file) throws ConfigurationException;
 
-    /** Like {@link #load(Path)}, but may tolerate unset variables in keys that the purpose does not use. */
+    /**
+     * Like {@link #load(Path)}, but may tolerate unset variables in keys that the purpose does not use.
+     *
+     * @param file null to search the default locations
+     * @param purpose which keys must have their variables set
+     * @return the validated configuration
+     * @throws ConfigurationException if there is no file, or it is invalid
+     */
     default Configuration load(@Nullable Path file, Purpose purpose) throws ConfigurationException {
         return load(file);
     }

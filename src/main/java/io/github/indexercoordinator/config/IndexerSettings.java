@@ -9,15 +9,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One indexer, with what it inherits filled in.
+ * One job's settings, including those that it inherits.
  *
- * @param command program and arguments, never a shell line; {@code {indexer}} is replaced already
- * @param directory where it runs, resolved anew for each run
- * @param timeout after which it is ended; zero: never
- * @param environment what it gets beside the node's own environment
- * @param groups indexers that share one never run at the same time
- * @param schedule when it is to run by itself; empty: only when asked
- * @param whenBehind an indexer of Magento's with more changes waiting is built in full instead; 0: never
+ * @param id the job's name
+ * @param command program and arguments, with {@code {indexer}} replaced; empty if the job has no command of its own
+ * @param directory the working directory, resolved again for each run
+ * @param timeout the time after which a run is stopped; zero for no limit
+ * @param ttl the length of a lease
+ * @param heartbeat the interval between renewals of a lease
+ * @param minInterval how long after a start a trigger without an id counts as a duplicate
+ * @param killGrace the time between TERM and KILL
+ * @param environment variables in addition to the node's own
+ * @param groups jobs that share a group never run at the same time
+ * @param whenBusy what happens to a trigger during a run
+ * @param schedule empty if the job has none
+ * @param whenBehind the backlog above which a Magento index is rebuilt instead of updated; 0 for never
+ * @param policy where the job runs, what follows its runs, and how it is monitored
  */
 public record IndexerSettings(
         String id,
@@ -34,7 +41,7 @@ public record IndexerSettings(
         Optional<Schedule> schedule,
         int whenBehind,
         JobPolicy policy) {
-    /** The word in a command that stands for a text of ours, with which {@code php} brings the views of Magento's indexers up to date. */
+    /** The placeholder in a command for the bundled PHP script that updates Magento's views. */
     public static final String UPDATE_VIEWS = "update-views.php";
 
     /** The word in a command that stands for the script that runs extensions' jobs of Magento's index group. */
@@ -42,7 +49,23 @@ public record IndexerSettings(
 
     private static final String GROUP = "group.";
 
-    /** A job with the default policy. */
+    /**
+     * A job with the default policy.
+     *
+     * @param id the job's name
+     * @param command program and arguments, with {@code {indexer}} replaced; empty if the job has no command of its own
+     * @param directory the working directory, resolved again for each run
+     * @param timeout the time after which a run is stopped; zero for no limit
+     * @param ttl the length of a lease
+     * @param heartbeat the interval between renewals of a lease
+     * @param minInterval how long after a start a trigger without an id counts as a duplicate
+     * @param killGrace the time between TERM and KILL
+     * @param environment variables in addition to the node's own
+     * @param groups jobs that share a group never run at the same time
+     * @param whenBusy what happens to a trigger during a run
+     * @param schedule empty if the job has none
+     * @param whenBehind the backlog above which a Magento index is rebuilt instead of updated; 0 for never
+     */
     public IndexerSettings(
             String id,
             List<String> command,
@@ -74,7 +97,19 @@ public record IndexerSettings(
                 JobPolicy.DEFAULT);
     }
 
-    /** One that is in no group, skips, and has no schedule. */
+    /**
+     * A job with no group and no schedule, which skips triggers while it runs.
+     *
+     * @param id the job's name
+     * @param command program and arguments, with {@code {indexer}} replaced; empty if the job has no command of its own
+     * @param directory the working directory, resolved again for each run
+     * @param timeout the time after which a run is stopped; zero for no limit
+     * @param ttl the length of a lease
+     * @param heartbeat the interval between renewals of a lease
+     * @param minInterval how long after a start a trigger without an id counts as a duplicate
+     * @param killGrace the time between TERM and KILL
+     * @param environment variables in addition to the node's own
+     */
     public IndexerSettings(
             String id,
             List<String> command,
@@ -101,7 +136,11 @@ public record IndexerSettings(
                 0);
     }
 
-    /** A copy with a different policy. */
+    /**
+     * {@return a copy with a different policy}
+     *
+     * @param other the new policy
+     */
     public IndexerSettings withPolicy(JobPolicy other) {
         return new IndexerSettings(
                 id,
@@ -120,24 +159,48 @@ public record IndexerSettings(
                 other);
     }
 
-    /** Whether it brings the views of Magento's indexers up to date, and is none of these itself. */
+    /**
+     * Whether the job has a command of its own.
+     *
+     * @return false for {@code command: []}, where {@code exec} or a Java handler does the work
+     */
+    public boolean hasCommand() {
+        return !command.isEmpty();
+    }
+
+    /**
+     * Whether nodes start runs of this job without an external trigger.
+     *
+     * @return true if it has a {@code schedule}, {@code retries} or {@code after}
+     */
+    public boolean hasAutomaticRuns() {
+        return schedule.isPresent()
+                || !policy.retries().isEmpty()
+                || !policy.after().isEmpty();
+    }
+
+    /** {@return whether the job updates the views of Magento's indexers} */
     public boolean updatesViews() {
         return command.contains(UPDATE_VIEWS);
     }
 
-    /** Whether it runs the jobs that extensions add to Magento's index group. */
+    /** {@return whether it runs the jobs that extensions add to Magento's index group} */
     public boolean runsExtensionJobs() {
         return command.contains(EXTENSION_JOBS);
     }
 
-    /** What a run holds: the indexer's name, then those of its groups. */
+    /** {@return the locks that a run holds: the job's own, then those of its groups} */
     public List<String> lockNames() {
         List<String> names = new ArrayList<>(List.of(id));
         groups.forEach(group -> names.add(lockName(group)));
         return names;
     }
 
-    /** What a run of several holds: their own names before those of their groups. */
+    /**
+     * {@return the locks of several jobs: their own, then those of their groups}
+     *
+     * @param all the jobs; at least one
+     */
     public static List<String> lockNames(List<IndexerSettings> all) {
         return Stream.concat(
                         all.stream().map(IndexerSettings::id),
@@ -146,17 +209,25 @@ public record IndexerSettings(
                 .toList();
     }
 
-    /** The one whose lease terms suit all: the terms of one belong together, and those of the shortest lease do for the others. */
+    /**
+     * {@return the job with the shortest TTL, whose lease settings are safe for all of them}
+     *
+     * @param all the jobs; at least one
+     */
     public static IndexerSettings shortestLease(List<IndexerSettings> all) {
         return all.stream().min(Comparator.comparing(IndexerSettings::ttl)).orElseThrow();
     }
 
-    /** The name under which a group is locked. */
+    /**
+     * {@return the name of a group's lock}
+     *
+     * @param group the group's name
+     */
     public static String lockName(String group) {
         return GROUP + group;
     }
 
-    /** Without the environment, in which secrets may stand. */
+    /** Omits the environment, which may contain secrets. */
     @Override
     public String toString() {
         return "IndexerSettings[" + id + " " + command + " in " + directory + "]";

@@ -6,18 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an installation of Magento says of itself.
+ * The settings and indexers of a Magento installation.
  *
- * @param settings the file in which it says so
+ * @param settings the path of its {@code env.php}
  * @param database empty if its settings are incomplete
  * @param tablePrefix may be empty
- * @param redis what it uses Redis for
- * @param command how its command line is started from its folder
- * @param groups by the ids of its indexers, in its order, the group of those that may not run at the same time; empty where there
- *     is none, and altogether when nobody asked for indexers
+ * @param redis the Redis databases that it uses
+ * @param command the words that start its command line in its directory
+ * @param groups the group of each discovered indexer, in Magento's order; empty if discovery was not requested
  * @param reindexes by id, what a run of an indexer reindexes
  * @param views the view id of each declared indexer
- * @param warnings for people
+ * @param warnings messages for the operator
  */
 public record Installation(
         Path settings,
@@ -36,7 +35,18 @@ public record Installation(
                     + " Run as the node's user with the environment variables that env.php reads,"
                     + " or set mysql.uri (\"\" for no database)";
 
-    /** An installation whose views have the names of their indexers. */
+    /**
+     * An installation whose views have the names of their indexers.
+     *
+     * @param settings the path of its {@code env.php}
+     * @param database empty if its settings are incomplete
+     * @param tablePrefix may be empty
+     * @param redis the Redis databases that it uses
+     * @param command the words that start its command line in its directory
+     * @param groups the group of each discovered indexer, in Magento's order; empty if discovery was not requested
+     * @param reindexes by id, what a run of an indexer reindexes
+     * @param warnings messages for the operator
+     */
     public Installation(
             Path settings,
             Optional<Database> database,
@@ -50,9 +60,12 @@ public record Installation(
     }
 
     /**
-     * Its MySQL.
+     * The installation's MySQL database.
      *
      * @param host a host with an optional port, or the path of a Unix socket
+     * @param name the database's name
+     * @param user the login name
+     * @param password the user's password
      */
     public record Database(String host, String name, String user, Secret password) {
         boolean usesSocket() {
@@ -60,6 +73,13 @@ public record Installation(
         }
     }
 
-    /** That it keeps something, {@code sessions}, in a database of Redis. */
+    /**
+     * A Redis database that the installation uses.
+     *
+     * @param what its purpose, such as {@code sessions}
+     * @param host the server's host
+     * @param port the server's port
+     * @param database the database number
+     */
     public record RedisUse(String what, String host, int port, int database) {}
 }

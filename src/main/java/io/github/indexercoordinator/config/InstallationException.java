@@ -1,9 +1,14 @@
 package io.github.indexercoordinator.config;
 
-/** An installation of Magento that cannot be read; the message says what of it, and what to do. It shows no secret. */
+/** A Magento installation cannot be read. */
 public final class InstallationException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /**
+     * Reports a fault.
+     *
+     * @param message what is wrong and what to do, without secrets
+     */
     public InstallationException(String message) {
         super(message);
     }

@@ -2,13 +2,15 @@ package io.github.indexercoordinator.config;
 
 import java.nio.file.Path;
 
-/** Where the configuration learns what an installation of Magento says of itself. */
+/** Reads Magento installations for a {@link ConfigurationLoader}. */
 @FunctionalInterface
 public interface Installations {
     /**
-     * Reads one. Blocks on files, and on processes that are ended after a while.
+     * Reads an installation. Blocks on files, and on processes that have a time limit.
      *
-     * @param discover whether its indexers are to be found too
+     * @param root the directory that contains {@code bin/magento}
+     * @param discover whether to find its indexers too
+     * @return its settings and indexers
      * @throws InstallationException if it cannot be read
      */
     Installation read(Path root, boolean discover) throws InstallationException;

@@ -8,10 +8,12 @@ import java.util.Optional;
  * Where a job runs, what follows its runs, and how it is monitored.
  *
  * @param waitForChildren how long child processes may continue under the lock after the main process exits by itself
+ * @param onInterrupt whether an interrupted run is repeated
  * @param retries the delay before each further attempt after a failure
  * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
  * @param after the jobs whose success triggers this job, and {@code index:NAME} for each Magento index whose change
  *     does; all exist, and they form no cycle
+ * @param nodes the nodes that may run the job
  * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
  * @param ping the URL of an external monitor, or {@link Secret#NONE}
  * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
@@ -41,7 +43,20 @@ public record JobPolicy(
             Optional.empty(),
             Secret.NONE);
 
-    /** A policy with the default {@code hungAfter}, {@code expectSchedule} and {@code successCodes}. */
+    /**
+     * A policy with the default {@code hungAfter}, {@code expectSchedule} and {@code successCodes}.
+     *
+     * @param waitForChildren how long child processes may continue under the lock after the main process exits by
+     *     itself
+     * @param onInterrupt whether an interrupted run is repeated
+     * @param retries the delay before each further attempt after a failure
+     * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
+     * @param after the jobs whose success triggers this job, and {@code index:NAME} for each Magento index whose change
+     *     does; all exist, and they form no cycle
+     * @param nodes the nodes that may run the job
+     * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
+     * @param ping the URL of an external monitor, or {@link Secret#NONE}
+     */
     public JobPolicy(
             Duration waitForChildren,
             OnInterrupt onInterrupt,

@@ -3,7 +3,7 @@ package io.github.indexercoordinator.config;
 import java.util.regex.Pattern;
 
 /** Warns about jobs that are valid but behave differently from the crontab line they were probably copied from. */
-record JobWarnings(Values values, Substitution substitution) {
+record JobWarnings(Values values, Substitution substitution, String node) {
     private static final Pattern SET_AT_RUN_TIME = Pattern.compile(
             "INDEXER_\\w+|BASH\\w*|PWD|OLDPWD|RANDOM|SECONDS|LINENO|PPID|E?UID|REPLY|OPTARG|PIPESTATUS|IFS");
 
@@ -16,7 +16,17 @@ record JobWarnings(Values values, Substitution substitution) {
         if (job.schedule().isEmpty() && !job.policy().catchUp().isZero() && values.isOwn(job.id(), Schema.CATCH_UP)) {
             values.warn(Schema.CATCH_UP.of(job.id()), "has no effect without a schedule");
         }
-        checkCommand(job, values.origin(job.id(), Schema.COMMAND));
+        String path = values.origin(job.id(), Schema.COMMAND);
+        if (job.hasCommand()) {
+            checkCommand(job, path);
+        } else if (job.hasAutomaticRuns() && NodeProfile.unknown(node).mayRun(job)) {
+            values.warn(path, missingHandler(job.id()));
+        }
+    }
+
+    static String missingHandler(String job) {
+        return "is empty, so the schedule, retries and after of " + job + " start runs only on a node with its Java"
+                + " handler; list those nodes in nodes, or give the job a command";
     }
 
     private void checkCommand(IndexerSettings job, String path) {

@@ -19,35 +19,50 @@ public final class LiveConfiguration {
     private volatile Configuration current;
     private volatile ReloadStatus reloadStatus = ReloadStatus.APPLIED;
 
+    /**
+     * Starts with this configuration.
+     *
+     * @param initial active until the first reload
+     */
     public LiveConfiguration(Configuration initial) {
         current = initial;
         redactor = new Redactor(initial, System.getenv());
     }
 
-    /** Masks the secrets of every configuration that this node has used. */
+    /** {@return what masks the secrets of every configuration that this node has used} */
     public Redactor redactor() {
         return redactor;
     }
 
+    /** {@return the active configuration} */
     public Configuration current() {
         return current;
     }
 
-    /** The current jobs by id, in file order. */
+    /** {@return the current jobs by name, in file order} */
     public Map<String, IndexerSettings> jobs() {
         return current.indexers();
     }
 
+    /** {@return the result of the last reload} */
     public ReloadStatus reloadStatus() {
         return reloadStatus;
     }
 
-    /** Calls the listener after each reload, on the reloading thread. It must not block. */
+    /**
+     * Calls the listener after each reload, on the reloading thread. It must not block.
+     *
+     * @param listener receives the new configuration
+     */
     public void onChange(Consumer<Configuration> listener) {
         listeners.add(listener);
     }
 
-    /** Activates a configuration. Only the node's job registry calls this. */
+    /**
+     * Activates a configuration. Only the node's job registry calls this.
+     *
+     * @param next the new configuration
+     */
     public void replace(Configuration next) {
         current = next;
         for (Consumer<Configuration> listener : listeners) {
@@ -59,7 +74,11 @@ public final class LiveConfiguration {
         }
     }
 
-    /** Records the result of a reload. */
+    /**
+     * Records the result of a reload.
+     *
+     * @param status the result
+     */
     public void report(ReloadStatus status) {
         reloadStatus = status;
     }

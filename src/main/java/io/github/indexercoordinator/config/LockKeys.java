@@ -3,35 +3,55 @@ package io.github.indexercoordinator.config;
 import java.util.Optional;
 
 /**
- * How locks are called in the stores.
+ * The naming scheme of locks in the stores.
  *
- * @param namespace stands before every key
- * @param prefix stands before the names of jobs and groups: {@code indexer_lock:}
+ * @param namespace the prefix of every key
+ * @param prefix precedes the names of jobs and groups, such as {@code indexer_lock:}
  */
 public record LockKeys(String namespace, String prefix) {
     private static final String CHOSEN = "app_lock:";
 
-    /** The lock of a name that no job has: a program has chosen it. No job and no group is called so. */
+    /**
+     * {@return the name of an application lock, which cannot be that of a job or group}
+     *
+     * @param name the name that a program has chosen
+     */
     public static String chosen(String name) {
         return CHOSEN + name;
     }
 
-    /** Whether a program has chosen the name: stores remember nothing of it for long once nobody holds it. */
+    /**
+     * {@return whether this is an application lock, whose data is deleted soon after its release}
+     *
+     * @param lock the lock's name
+     */
     public static boolean isChosen(String lock) {
         return lock.startsWith(CHOSEN);
     }
 
-    /** The chosen name that a key stands for; empty where it is that of a job or a group. */
+    /**
+     * {@return the name of the application lock with this key; empty for the key of a job or group}
+     *
+     * @param key a key in a store
+     */
     public Optional<String> chosenOf(String key) {
         return key.startsWith(namespace + CHOSEN) ? Optional.of(key.substring(namespace.length())) : Optional.empty();
     }
 
-    /** {@code indexer_lock:price}, {@code app_lock:report}. */
+    /**
+     * {@return the lock's key, such as {@code indexer_lock:price} or {@code app_lock:report}}
+     *
+     * @param lock the lock's name
+     */
     public String of(String lock) {
         return namespace + (isChosen(lock) ? "" : prefix) + lock;
     }
 
-    /** Whether a job could have this name. */
+    /**
+     * {@return whether a job could have this name}
+     *
+     * @param name any text
+     */
     public static boolean isJobName(String name) {
         return name.matches(Schema.INDEXER_ID);
     }

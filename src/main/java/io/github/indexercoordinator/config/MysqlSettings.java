@@ -6,14 +6,15 @@ import java.time.Duration;
  * How MySQL or MariaDB is reached.
  *
  * @param uri of the form {@code mysql[s]://user[:password]@host[:port]/database}
- * @param password used when none stands in the address
+ * @param password used if the URI has none
+ * @param tls the TLS settings
  * @param getLock whether GET_LOCK is taken beside the lease row
  * @param lockName GET_LOCK's name, with {@code {database}} and {@code {key}} to be filled in
  * @param table the table of the lease rows
  * @param commandTimeout how long one statement may take before it counts as unanswered
  * @param required whether no run starts without a lease in this store
- * @param requiredByMagento whether this is the database from {@code env.php} and {@code mysql.required} is not set;
- *     see {@link Configuration#requiresMysqlLease}
+ * @param requiredByMagento whether this is the database from {@code env.php} and {@code mysql.required} is not set; see
+ *     {@link Configuration#requiresMysqlLease}
  */
 public record MysqlSettings(
         String uri,
@@ -25,7 +26,18 @@ public record MysqlSettings(
         Duration commandTimeout,
         boolean required,
         boolean requiredByMagento) {
-    /** Settings that treat Magento's jobs like all others. */
+    /**
+     * Settings that treat Magento's jobs like all others.
+     *
+     * @param uri of the form {@code mysql[s]://user[:password]@host[:port]/database}
+     * @param password used if the URI has none
+     * @param tls the TLS settings
+     * @param getLock whether GET_LOCK is taken beside the lease row
+     * @param lockName GET_LOCK's name, with {@code {database}} and {@code {key}} to be filled in
+     * @param table the table of the lease rows
+     * @param commandTimeout how long one statement may take before it counts as unanswered
+     * @param required whether no run starts without a lease in this store
+     */
     public MysqlSettings(
             String uri,
             Secret password,
@@ -38,7 +50,7 @@ public record MysqlSettings(
         this(uri, password, tls, getLock, lockName, table, commandTimeout, required, /* requiredByMagento= */ false);
     }
 
-    /** The address without user and password, for messages. */
+    /** {@return the URI without user and password, for messages} */
     public String address() {
         return Redactor.withoutLogin(uri);
     }

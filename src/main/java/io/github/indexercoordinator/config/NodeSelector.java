@@ -8,18 +8,29 @@ import java.util.List;
  * @param patterns node names or globs ({@code *} matches any text, {@code ?} one character); empty selects all nodes
  */
 public record NodeSelector(List<String> patterns) {
+    /** Selects every node. */
     public static final NodeSelector ALL = new NodeSelector(List.of());
 
+    /**
+     * Copies the patterns.
+     *
+     * @param patterns node names or globs ({@code *} matches any text, {@code ?} one character); empty selects all
+     *     nodes
+     */
     public NodeSelector {
         patterns = List.copyOf(patterns);
     }
 
-    /** Whether the job is limited to certain nodes. */
+    /** {@return whether the job is limited to certain nodes} */
     public boolean isRestricted() {
         return !patterns.isEmpty();
     }
 
-    /** Whether the named node may run the job. Letter case is ignored, as in host names. */
+    /**
+     * {@return whether the patterns select this node, ignoring letter case}
+     *
+     * @param node the node's name
+     */
     public boolean matches(String node) {
         return patterns.isEmpty() || patterns.stream().anyMatch(glob -> Glob.matches(glob, node));
     }

@@ -10,18 +10,26 @@ import java.util.Set;
  *
  * @param failures the number of consecutive failures after which a job is reported
  * @param remind the interval between reminders of an open problem; zero disables reminders
+ * @param targets the destinations
  */
 public record NotifySettings(int failures, Duration remind, List<Target> targets) {
     /** The defaults, which notify no one. */
     public static final NotifySettings DEFAULT = new NotifySettings(1, Duration.ofHours(24), List.of());
 
+    /**
+     * Copies the targets.
+     *
+     * @param failures the number of consecutive failures after which a job is reported
+     * @param remind the interval between reminders of an open problem; zero disables reminders
+     * @param targets the destinations
+     */
     public NotifySettings {
         targets = List.copyOf(targets);
     }
 
     /** A destination for notifications. */
     public sealed interface Target {
-        /** Which problems it receives. */
+        /** {@return which problems it receives} */
         default Filter filter() {
             return Filter.ALL;
         }
@@ -31,33 +39,73 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
      * Selects the problems of a target.
      *
      * @param jobs names or globs; if there are any, only the problems of these jobs are sent
+     * @param onlyCritical whether warnings are left out
      */
     public record Filter(List<String> jobs, boolean onlyCritical) {
+        /** Selects every problem. */
         public static final Filter ALL = new Filter(List.of(), false);
 
+        /**
+         * Copies the jobs.
+         *
+         * @param jobs names or globs; if there are any, only the problems of these jobs are sent
+         * @param onlyCritical whether warnings are left out
+         */
         public Filter {
             jobs = List.copyOf(jobs);
         }
 
-        /** Whether {@link #jobs} selects this job. */
+        /**
+         * {@return whether {@link #jobs} selects this job}
+         *
+         * @param job the job's name
+         */
         public boolean selects(String job) {
             return jobs.isEmpty() || jobs.stream().anyMatch(glob -> Glob.matches(glob, job));
         }
     }
 
-    /** An HTTP endpoint that receives each notification as JSON. */
+    /**
+     * An HTTP endpoint that receives each notification as JSON.
+     *
+     * @param url the endpoint
+     * @param headers additional request headers
+     * @param filter which problems it receives
+     */
     public record Webhook(Secret url, Map<String, Secret> headers, Filter filter) implements Target {
+        /**
+         * Copies the headers.
+         *
+         * @param url the endpoint
+         * @param headers additional request headers
+         * @param filter which problems it receives
+         */
         public Webhook {
             headers = Map.copyOf(headers);
         }
 
+        /**
+         * A webhook for all problems, without extra headers.
+         *
+         * @param url the endpoint
+         */
         public Webhook(Secret url) {
             this(url, Map.of(), Filter.ALL);
         }
     }
 
-    /** A Slack incoming webhook. */
+    /**
+     * A Slack incoming webhook.
+     *
+     * @param url the endpoint
+     * @param filter which problems it receives
+     */
     public record Slack(Secret url, Filter filter) implements Target {
+        /**
+         * A target for all problems.
+         *
+         * @param url the endpoint
+         */
         public Slack(Secret url) {
             this(url, Filter.ALL);
         }
@@ -66,31 +114,54 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
     /**
      * Mail sent through the server at {@code smtp[s]://[user:password@]host[:port]}.
      *
+     * @param uri the server and its login
+     * @param from the sender's address
+     * @param to the recipients' addresses
+     * @param tls how the connection is protected
      * @param ca a PEM file with the only certificates to trust; empty for those of the system and the JVM
      * @param helo the name with which the node greets the server; empty for the host's name
+     * @param filter which problems it receives
      */
     public record Mail(Secret uri, String from, List<String> to, MailTls tls, String ca, String helo, Filter filter)
             implements Target {
         private static final Set<String> LOCAL_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "[::1]");
 
+        /**
+         * A target for all problems, with automatic TLS.
+         *
+         * @param uri the server and its login
+         * @param from the sender's address
+         * @param to the recipients' addresses
+         */
         public Mail(Secret uri, String from, List<String> to) {
             this(uri, from, to, MailTls.AUTO, "", "");
         }
 
+        /**
+         * A target for all problems.
+         *
+         * @param uri the server and its login
+         * @param from the sender's address
+         * @param to the recipients' addresses
+         * @param tls how the connection is protected
+         * @param ca a PEM file with the only certificates to trust; empty for those of the system and the JVM
+         * @param helo the name with which the node greets the server; empty for the host's name
+         */
         public Mail(Secret uri, String from, List<String> to, MailTls tls, String ca, String helo) {
             this(uri, from, to, tls, ca, helo, Filter.ALL);
         }
 
+        /** {@return the parsed URI} */
         public ServerUri server() {
             return ServerUri.parse(uri.value());
         }
 
-        /** Whether the connection starts with TLS, instead of switching to it with STARTTLS. */
+        /** {@return whether the connection starts with TLS, instead of switching to it with STARTTLS} */
         public boolean implicitTls() {
             return server().scheme().equals("smtps");
         }
 
-        /** Whether TLS is never used. That is the default for a local relay, whose certificate is rarely valid. */
+        /** {@return whether TLS is never used, which is the default for a relay on localhost} */
         public boolean plainText() {
             return !implicitTls()
                     && (tls == MailTls.NONE || (tls == MailTls.AUTO && LOCAL_HOSTS.contains(server().host())));
@@ -109,8 +180,18 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
         NONE
     }
 
-    /** A program that receives the webhook's JSON on standard input. */
+    /**
+     * A program that receives the webhook's JSON on standard input.
+     *
+     * @param arguments the program and its arguments
+     * @param filter which problems it receives
+     */
     public record Command(List<String> arguments, Filter filter) implements Target {
+        /**
+         * A target for all problems.
+         *
+         * @param arguments the program and its arguments
+         */
         public Command(List<String> arguments) {
             this(arguments, Filter.ALL);
         }

@@ -6,10 +6,15 @@ import java.util.List;
 /**
  * How Redis is reached.
  *
- * @param uris of the form {@code redis[s]://host:port/db}; user and password may stand in them and then win
- * @param sentinel what is known of the sentinels, if the addresses are theirs
+ * @param topology the kind of servers
+ * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides the separate one
+ * @param username the ACL user; may be empty
+ * @param password the user's password
+ * @param tls the TLS settings
+ * @param sentinel used only with {@link Topology#SENTINEL}
  * @param commandTimeout how long one command may take before it counts as unanswered
  * @param required whether no run starts without a lease in this store
+ * @param waitAfterStart whether no lock is granted for one TTL after Redis has restarted without its data
  */
 public record RedisSettings(
         Topology topology,
@@ -21,7 +26,18 @@ public record RedisSettings(
         Duration commandTimeout,
         boolean required,
         boolean waitAfterStart) {
-    /** Settings with {@code waitAfterStart} off. */
+    /**
+     * Settings with {@code waitAfterStart} off.
+     *
+     * @param topology the kind of servers
+     * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides the separate one
+     * @param username the ACL user; may be empty
+     * @param password the user's password
+     * @param tls the TLS settings
+     * @param sentinel used only with {@link Topology#SENTINEL}
+     * @param commandTimeout how long one command may take before it counts as unanswered
+     * @param required whether no run starts without a lease in this store
+     */
     public RedisSettings(
             Topology topology,
             List<String> uris,
@@ -34,23 +50,31 @@ public record RedisSettings(
         this(topology, uris, username, password, tls, sentinel, commandTimeout, required, false);
     }
 
-    /** What stands behind the addresses. */
+    /** The kind of servers that the URIs name. */
     public enum Topology {
+        /** One server. */
         STANDALONE,
+        /** Sentinels, which name the current primary. */
         SENTINEL,
+        /** Members of a Redis Cluster. */
         CLUSTER,
+        /** Independent servers, of which a majority must grant a lock. */
         REDLOCK,
+        /** Redis is not used. */
         NONE
     }
 
     /**
-     * How sentinels are asked for the primary.
+     * The login to the sentinels.
      *
-     * @param master the name of its group
+     * @param master the name under which they monitor the primary
+     * @param username the ACL user; may be empty
+     * @param password the user's password
+     * @param tls the TLS settings
      */
     public record Sentinel(String master, String username, Secret password, TlsSettings tls) {}
 
-    /** The addresses without user and password, for messages. */
+    /** {@return the URIs without user and password, for messages} */
     public String addresses() {
         return StoreUri.withoutCredentials(uris);
     }

@@ -13,15 +13,21 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * When an indexer is to run by itself. Where the clocks of the zone are set, what names hours happens once: in the repeated hour
- * at its first passing, and what the left out hour would have had at the moment it is left out. What runs in every hour keeps its
- * distance instead: it happens in both passings, and not in an hour that is left out.
+ * A job's cron schedule. At a daylight saving change, an expression that names hours runs once: in the first pass of a
+ * repeated hour, or at the moment when an hour is skipped. An expression that matches every hour keeps its interval.
+ *
+ * @param expression the cron expression
+ * @param zone the time zone of the expression
  */
 public record Schedule(CronExpression expression, ZoneId zone) {
     // Clocks are set back by less; how far back the first of two passings can begin.
     private static final int LONGEST_REPETITION_HOURS = 3;
 
-    /** The first slot after a moment. */
+    /**
+     * {@return the first scheduled time after a moment}
+     *
+     * @param after the moment, which is excluded
+     */
     public Instant next(Instant after) {
         ZoneRules rules = zone.getRules();
         TreeSet<Instant> slots = new TreeSet<>();

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A password or token: compared and used, never printed. One that stands in a file may be exchanged there at any time. May be used from
- * any thread.
+ * A password or token, which {@link #toString} never shows. A secret from a file can be replaced there at any time.
+ * Thread-safe.
  */
 public final class Secret {
     /** No secret: the empty one. */
@@ -20,7 +20,11 @@ public final class Secret {
     private final @Nullable Path file;
     private volatile String value;
 
-    /** One that never changes. */
+    /**
+     * Creates a secret that never changes.
+     *
+     * @param value the password or token
+     */
     public Secret(String value) {
         this.file = null;
         this.value = value;
@@ -54,15 +58,16 @@ public final class Secret {
         return text;
     }
 
-    /** As it was when it was read last. */
+    /** {@return the value that was read last} */
     public String value() {
         return value;
     }
 
     /**
-     * As it is now. Blocks on the file.
+     * Reads the secret's file again, if it has one. Blocks.
      *
-     * @throws UncheckedIOException of an {@link Unreadable}
+     * @return the current value
+     * @throws UncheckedIOException if the file is unreadable or empty
      */
     public String readAgain() {
         if (file != null) {
@@ -75,7 +80,7 @@ public final class Secret {
         return value;
     }
 
-    /** Whether there is one. */
+    /** {@return whether the value is not empty} */
     public boolean present() {
         return !value.isEmpty();
     }

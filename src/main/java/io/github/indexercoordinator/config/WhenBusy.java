@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.config;
 
-/** What becomes of a trigger that finds its indexer running. */
+/** What happens to a trigger that arrives while its job is running. */
 public enum WhenBusy {
-    /** It is content with the present run. */
+    /** The trigger is skipped. */
     SKIP,
-    /** One more run follows the present one, however many ask. */
+    /** One more run follows the current one, however many triggers arrive. */
     QUEUE
 }

@@ -16,7 +16,7 @@ public enum SkipReason {
     UNAVAILABLE,
     /** Every node that started the run has died. */
     GIVEN_UP,
-    /** The job's {@code nodes} setting excludes this node, and the trigger was not stored. */
+    /** This node is outside the job's {@code nodes} or lacks its handler, and the trigger was not stored. */
     NOT_ELIGIBLE;
 
     /** Whether skipping was the intended result. Otherwise the trigger is lost unless another node accepts it. */

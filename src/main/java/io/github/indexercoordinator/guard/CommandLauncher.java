@@ -9,16 +9,22 @@ public interface CommandLauncher {
     /**
      * Starts a command. Blocks for the few milliseconds that starting a process takes.
      *
-     * @param first until when it may work at first; a term that has passed starts nothing
-     * @param output gets each line of output, on a thread of its own
+     * @param command the command to start
+     * @param first the initial deadlines; nothing is started if they have passed
+     * @param output receives each line of output, on a separate thread
+     * @return the running command
      * @throws CommandStartException if it could not be started; nothing is left behind
      */
     GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output)
             throws CommandStartException;
 
     /**
-     * With what another process of this host starts a command under a guard, for {@link RelayedGuard}: variables, {@code NAME=VALUE}, then
-     * words, behind which the command's own belong. The guard listens on file descriptor 8 and speaks on 9.
+     * Describes how another process on this host starts the command under a guard. That guard reads from file
+     * descriptor 8 and writes to 9.
+     *
+     * @param command the command to start
+     * @return {@code NAME=VALUE} variables, then the words that precede the command's own; empty if this is not
+     *     supported
      */
     default List<String> recipe(GuardedCommand command) {
         return List.of();

@@ -1,16 +1,28 @@
 package io.github.indexercoordinator.guard;
 
-/** A command could not be started: the directory, the program or the guard is missing, or its time had passed. */
+/** A command was not started, because its directory or the guard is missing, or its deadline had passed. */
 public final class CommandStartException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /** Whether the cause is temporary. */
     private final boolean worthRepeating;
 
+    /**
+     * Reports a fault that an operator must fix.
+     *
+     * @param message what is wrong and what to do, without secrets
+     */
     public CommandStartException(String message) {
         super(message);
         worthRepeating = false;
     }
 
+    /**
+     * Reports a fault that an operator must fix.
+     *
+     * @param message what is wrong and what to do, without secrets
+     * @param cause the underlying error
+     */
     public CommandStartException(String message, Throwable cause) {
         super(message, cause);
         worthRepeating = false;
@@ -21,12 +33,17 @@ public final class CommandStartException extends Exception {
         this.worthRepeating = worthRepeating;
     }
 
-    /** Nothing is wrong with the command: it came too late, or its guard died. */
+    /**
+     * Reports a temporary fault, such as a missed deadline or a guard that died.
+     *
+     * @param message what is wrong and what to do, without secrets
+     * @return an exception that is {@link #worthRepeating}
+     */
     public static CommandStartException mishap(String message) {
         return new CommandStartException(message, true);
     }
 
-    /** Whether the next try may go better; otherwise a person has to change something first. */
+    /** {@return whether another attempt may succeed without an operator's action} */
     public boolean worthRepeating() {
         return worthRepeating;
     }

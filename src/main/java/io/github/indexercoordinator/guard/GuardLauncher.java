@@ -22,11 +22,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts each command under a guard of its own, a shell that runs {@code guard/guard.sh} from memory: no disk can be too full for
- * it. The head of that script describes how the two speak.
+ * Starts each command under its own guard, a shell script that kills the command before its lease expires. The script
+ * runs from memory, so a full disk does not affect it.
  *
- * <p>A program that is missing or may not be executed is no failed start: the run ends with 127 or 126, as in a shell, and a line
- * of its output says why.
+ * <p>If the program is missing or not executable, the run ends with the exit code 127 or 126, as in a shell, and its
+ * output says why.
  */
 public final class GuardLauncher implements CommandLauncher {
     private static final String TEXT = "INDEXER_GUARD";
@@ -47,7 +47,12 @@ public final class GuardLauncher implements CommandLauncher {
         this.threads = Executors.newCachedThreadPool(GuardLauncher::daemon);
     }
 
-    /** A launcher with this host's means. */
+    /**
+     * Creates a launcher for this host.
+     *
+     * @param tools the programs that the guard needs
+     * @param clock the host's boot clock
+     */
     public GuardLauncher(GuardTools tools, BootClock clock) {
         this(tools, RunCgroups.ofThisProcess(), Path.of("/proc"), clock);
     }

@@ -3,22 +3,31 @@ package io.github.indexercoordinator.guard;
 import java.time.Duration;
 
 /**
- * Until when a command may work: absolute moments of {@link io.github.indexercoordinator.time.BootClock}, so that no pause
- * between here and the guard makes them later.
+ * The deadlines of a command. They are absolute times of the {@link io.github.indexercoordinator.time.BootClock}, so
+ * that a delay in delivering them does not extend them.
  *
- * @param stopAt when the guard ends the group by TERM
- * @param killBy when nothing of the run may be alive: the lease's end
+ * @param stopAt when the guard sends TERM
+ * @param killBy the end of the lease, by which all processes must have exited
  */
 public record GuardTerm(Duration stopAt, Duration killBy) {
     // How often the guard looks at the clock.
     private static final Duration GUARD_TICK = Duration.ofMillis(250);
 
-    /** The time a command may work under a lease: it is gone by the lease's end even if it ignores TERM. */
+    /**
+     * {@return deadlines under which a command has exited by the end of its lease, even if it ignores TERM}
+     *
+     * @param leaseEnd when the lease expires, by the boot clock
+     * @param killGrace the time between TERM and KILL
+     */
     public static GuardTerm of(Duration leaseEnd, Duration killGrace) {
         return new GuardTerm(leaseEnd.minus(stoppingTime(killGrace)), leaseEnd);
     }
 
-    /** How long ending a command takes at the most. */
+    /**
+     * {@return the longest time that stopping a command takes}
+     *
+     * @param killGrace the time between TERM and KILL
+     */
     public static Duration stoppingTime(Duration killGrace) {
         return killGrace.plus(GUARD_TICK);
     }

@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The programs of this host that the guard is built on.
+ * The programs on this host that the guard needs.
  *
- * @param shell runs the guard, with its text as the next argument
- * @param session makes what follows the leader of a new session without a fork
- * @param child what the command is started through: default signals, death with its guard, where the host can
+ * @param shell runs the guard's script, which is its next argument
+ * @param session starts a program as the leader of a new session, without a fork
+ * @param child the wrappers that reset the command's signals and kill it if its guard dies
  */
 public record GuardTools(List<String> shell, List<String> session, List<String> child) {
     private static final List<String> BASH = List.of("bash", "-p", "+o", "posix", "-c");
@@ -40,6 +40,13 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
             Set.of("bash", "busybox", "setsid", "perl", "env", "setpriv", "grep", "true");
     private static final long PATIENCE_S = 10;
 
+    /**
+     * Copies the lists.
+     *
+     * @param shell runs the guard's script, which is its next argument
+     * @param session starts a program as the leader of a new session, without a fork
+     * @param child the wrappers that reset the command's signals and kill it if its guard dies
+     */
     public GuardTools {
         shell = List.copyOf(shell);
         session = List.copyOf(session);
@@ -47,9 +54,10 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
     }
 
     /**
-     * Finds them by trying each; blocks for some milliseconds.
+     * Finds the programs by running each. Blocks for a few milliseconds.
      *
-     * @throws CommandStartException if one is missing that the guard cannot do without, with what to install
+     * @return the programs that work on this host
+     * @throws CommandStartException if a required program is missing; the message says what to install
      */
     public static GuardTools find() throws CommandStartException {
         List<String> session = first("setsid (util-linux) or perl", List.of("true"), List.of(SETSID, PERL));
@@ -99,7 +107,7 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
                 .orElse(program);
     }
 
-    /** Where {@code exec} creates the FIFOs that connect it to its guard. */
+    /** {@return where {@code exec} creates the FIFOs that connect it to its guard} */
     public static Path temporaryDirectory() {
         return FifoChannel.temporaryDirectory();
     }
@@ -109,7 +117,7 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
                 "cannot run commands on this host: install " + what + "; searched " + searchPath());
     }
 
-    /** For a log at start: {@code bash, setsid, env --default-signal, setpriv --pdeathsig}. */
+    /** {@return a summary for the log, such as {@code bash, setsid, env --default-signal, setpriv --pdeathsig}} */
     public String describe() {
         List<String> names = new ArrayList<>(List.of(shell.get(0), session.get(0)));
         names.add(child.contains("env") ? "env --default-signal" : "no env --default-signal");

@@ -9,12 +9,13 @@ import java.util.Optional;
 /**
  * A command to be run under the guard.
  *
- * @param runId told to every process of the run ({@code INDEXER_RUN_ID})
+ * @param runId passed to the run's processes as {@code INDEXER_RUN_ID}
  * @param command program and arguments
- * @param directory where it runs; empty: where we are
- * @param environment beside our own environment, from which {@code COORDINATOR_*} is taken out unless it is inherited whole
- * @param killGrace between TERM and KILL
- * @param streams what its standard streams are
+ * @param directory the working directory; empty for that of this process
+ * @param environment added to this process's environment, from which {@code COORDINATOR_*} is removed if the streams
+ *     are captured
+ * @param killGrace the time between TERM and KILL
+ * @param streams how its standard streams are connected
  * @param waitForChildren how long child processes may continue after the command has exited by itself
  */
 public record GuardedCommand(
@@ -25,12 +26,34 @@ public record GuardedCommand(
         Duration killGrace,
         Streams streams,
         Duration waitForChildren) {
+    /**
+     * Copies the command and the environment.
+     *
+     * @param runId passed to the run's processes as {@code INDEXER_RUN_ID}
+     * @param command program and arguments
+     * @param directory the working directory; empty for that of this process
+     * @param environment added to this process's environment, from which {@code COORDINATOR_*} is removed if the
+     *     streams are captured
+     * @param killGrace the time between TERM and KILL
+     * @param streams how its standard streams are connected
+     * @param waitForChildren how long child processes may continue after the command has exited by itself
+     */
     public GuardedCommand {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
     }
 
-    /** A command whose child processes are killed as soon as it exits. */
+    /**
+     * A command whose child processes are killed as soon as it exits.
+     *
+     * @param runId passed to the run's processes as {@code INDEXER_RUN_ID}
+     * @param command program and arguments
+     * @param directory the working directory; empty for that of this process
+     * @param environment added to this process's environment, from which {@code COORDINATOR_*} is removed if the
+     *     streams are captured
+     * @param killGrace the time between TERM and KILL
+     * @param streams how its standard streams are connected
+     */
     public GuardedCommand(
             String runId,
             List<String> command,
@@ -41,11 +64,11 @@ public record GuardedCommand(
         this(runId, command, directory, environment, killGrace, streams, Duration.ZERO);
     }
 
-    /** What the command's standard streams are. */
+    /** How the command's standard streams are connected. */
     public enum Streams {
-        /** Input empty; output and errors come to us line by line. */
+        /** The input is empty. Output and errors are delivered line by line. */
         CAPTURED,
-        /** Those of this process, untouched: for {@code exec}. */
+        /** The command uses this process's streams, as under {@code exec}. */
         INHERITED
     }
 }

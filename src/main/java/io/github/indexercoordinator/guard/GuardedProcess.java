@@ -6,28 +6,39 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A running command and the guard that ends it before its lease ends, whatever happens to this JVM. Methods may be called from
- * any thread and return at once; they are harmless after the end.
+ * A running command, whose guard kills it before its lease expires even if this JVM fails. Methods may be called from
+ * any thread, do not block, and have no effect after the command has ended.
  */
 public interface GuardedProcess {
-    /** Moves the end: after each renewal. */
+    /**
+     * Moves the deadlines after a renewal of the lease.
+     *
+     * @param term the new deadlines
+     */
     void extend(GuardTerm term);
 
-    /** Ends the command now: TERM, grace, KILL, at the latest at the last term's {@code killBy}. */
+    /** Sends TERM now, and KILL after {@code killGrace} or at the last term's {@code killBy}, whichever is earlier. */
     void stop();
 
-    /** Passes a signal on to the command's group, {@code INT}. */
+    /**
+     * Sends a signal to the command's process group.
+     *
+     * @param name the signal, such as {@code INT}
+     */
     void signal(String name);
 
     /**
-     * The TCP connections that the run's processes have at this moment. Found, and completed, on a thread that may block; none where
-     * they cannot be seen.
+     * Finds the TCP connections of the run's processes.
+     *
+     * @return completes on a thread that may block; empty if the connections are not visible
      */
     default Future<Set<TcpConnection>> connections() {
         return Future.succeededFuture(Set.of());
     }
 
-    /** Completes, on any thread, shortly before the guard kills child processes that have outlived the command. */
+    /**
+     * {@return completes, on any thread, shortly before the guard kills child processes that have outlived the command}
+     */
     default Future<Void> aboutToKillChildren() {
         return Promise.<Void>promise().future();
     }
@@ -36,24 +47,39 @@ public interface GuardedProcess {
     default void killChildren() {}
 
     /**
-     * Completes once nothing of the run is alive, and only then. Fails with {@link UnprovenEndException} when that could not be
-     * shown: the lease must then run out by itself.
+     * Reports the end of the run.
+     *
+     * @return completes when all of its processes have exited. Fails if that cannot be confirmed; the lease must then
+     *     be left to expire.
      */
     Future<Ending> ended();
 
     /**
      * How a command ended.
      *
-     * @param exitCode its own; 128 + n after signal n
-     * @param byItself whether it ended by itself; otherwise its guard ended it, or we did in the guard's place
+     * @param exitCode the command's exit code; 128 + n after signal n
+     * @param byItself false if the guard or the node stopped it
      * @param killedChildren whether child processes outlived it and were killed
      * @param outputCut whether its output was not read to the end
      */
     record Ending(int exitCode, boolean byItself, boolean killedChildren, boolean outputCut) {
+        /**
+         * An ending whose output is complete.
+         *
+         * @param exitCode the command's exit code; 128 + n after signal n
+         * @param byItself false if the guard or the node stopped it
+         * @param killedChildren whether child processes outlived it and were killed
+         */
         public Ending(int exitCode, boolean byItself, boolean killedChildren) {
             this(exitCode, byItself, killedChildren, /* outputCut= */ false);
         }
 
+        /**
+         * An ending whose output is complete, and that left no child processes.
+         *
+         * @param exitCode the command's exit code; 128 + n after signal n
+         * @param byItself false if the guard or the node stopped it
+         */
         public Ending(int exitCode, boolean byItself) {
             this(exitCode, byItself, false);
         }
@@ -64,7 +90,7 @@ public interface GuardedProcess {
             return new Ending(Integer.parseInt(words[1]), !flags.contains("ended"), flags.contains("children"));
         }
 
-        /** What to tell the user if {@link #killedChildren} is true. */
+        /** {@return the warning for the user if {@link #killedChildren} is true} */
         public String killedChildrenWarning() {
             return "killed child processes that outlived the command"
                     + (byItself ? "; make the command wait for them, or raise waitForChildren" : "");

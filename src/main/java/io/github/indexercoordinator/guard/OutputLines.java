@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Cuts a stream into lines. A line longer than {@link Limits#LINE_CHARACTERS} characters comes in pieces, so that output without an end of
  * line takes no memory. Bytes that are no UTF-8 become U+FFFD.
  */
-final class OutputLines {
+public final class OutputLines {
     private static final int MARGIN = 512;
     private static final List<String> DELIMITERS = List.of(" ", "\t", "\"", "'", ",");
     private static final Logger log = LoggerFactory.getLogger(OutputLines.class);
@@ -23,8 +23,14 @@ final class OutputLines {
     private final Consumer<String> lines;
     private final StringBuilder line = new StringBuilder();
 
-    OutputLines(Consumer<String> lines) {
+    public OutputLines(Consumer<String> lines) {
         this.lines = lines;
+    }
+
+    /** Delivers a text as complete lines. */
+    public void print(String text) {
+        char[] characters = (text.endsWith("\n") ? text : text + "\n").toCharArray();
+        take(characters, characters.length);
     }
 
     /** Reads to the end, or until the stream is closed, whatever the receiver of the lines throws. */

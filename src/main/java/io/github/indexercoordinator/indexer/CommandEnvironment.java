@@ -5,6 +5,10 @@ import java.util.Map;
 
 /** What a run's command finds in its environment. */
 public final class CommandEnvironment {
+    public static final String JOB = "INDEXER_ID";
+    public static final String FENCE = "INDEXER_FENCE";
+    public static final String ATTEMPT = "INDEXER_ATTEMPT";
+
     private CommandEnvironment() {}
 
     /**
@@ -14,12 +18,19 @@ public final class CommandEnvironment {
      */
     public static Map<String, String> of(String indexer, LastRun run, String lockKey) {
         return Map.of(
-                "INDEXER_ID", indexer,
-                "INDEXER_RUN_ID", run.id(),
-                "INDEXER_FENCE", Long.toString(run.fence()),
-                "INDEXER_ATTEMPT", Integer.toString(run.info().attempt()),
-                "INDEXER_LOCK_KEY", lockKey,
-                "INDEXER_LOCK_OWNER", run.ownerToken(),
-                "INDEXER_TRIGGER_ID", run.info().triggerId());
+                JOB,
+                indexer,
+                "INDEXER_RUN_ID",
+                run.id(),
+                FENCE,
+                Long.toString(run.fence()),
+                ATTEMPT,
+                Integer.toString(run.info().attempt()),
+                "INDEXER_LOCK_KEY",
+                lockKey,
+                "INDEXER_LOCK_OWNER",
+                run.ownerToken(),
+                "INDEXER_TRIGGER_ID",
+                run.info().triggerId());
     }
 }

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.NodeSelector;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
@@ -129,8 +129,7 @@ public final class JobWorker {
      * @param reply called once, with the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event
      */
     public void trigger(Trigger trigger, Consumer<JsonObject> reply) {
-        NodeSelector nodes = eligibleNodes();
-        if (nodes.matches(resources.node())) {
+        if (eligible()) {
             accept(trigger, reply);
         } else if (trigger.broadcast()) {
             triggers.reject(trigger, SkipReason.NOT_ELIGIBLE, reply);
@@ -138,7 +137,7 @@ public final class JobWorker {
             // No other node received it, so it is stored for them unless they are known to be down.
             resources
                     .peers()
-                    .mayBeUp(nodes)
+                    .mayHaveNodeFor(newestSettings())
                     .onSuccess(up -> context.execute(() -> {
                         if (up) {
                             accept(trigger, reply);
@@ -231,9 +230,7 @@ public final class JobWorker {
         if (waitsForStore()) {
             polls.schedule(PollPolicy::whileStoreIsMissing);
         }
-        if (answer.kind() == Kind.WAITS
-                && queueReason(refused.holder()) == QueueReason.GROUP
-                && eligibleNodes().matches(resources.node())) {
+        if (answer.kind() == Kind.WAITS && queueReason(refused.holder()) == QueueReason.GROUP && eligible()) {
             Duration nextReservation = setup.starvation().onGroupTaken(answer.ledger(), storeTime());
             polls.schedule(policy -> policy.atNextReservation(nextReservation));
         }
@@ -496,7 +493,7 @@ public final class JobWorker {
         }
     }
 
-    /** Kills the command of the run in progress, which then counts as interrupted. */
+    /** Stops the run in progress, which then counts as interrupted. */
     public void interrupt() {
         if (run != null) {
             run.interrupt();
@@ -542,12 +539,16 @@ public final class JobWorker {
         return memory.ledger().hasPendingRun() || !triggers.isEmpty();
     }
 
-    private NodeSelector eligibleNodes() {
-        return (reloaded == null ? setup.job() : reloaded).policy().nodes();
+    private IndexerSettings newestSettings() {
+        return reloaded == null ? setup.job() : reloaded;
+    }
+
+    private boolean eligible() {
+        return resources.profile().mayRun(newestSettings());
     }
 
     private boolean pinned() {
-        return eligibleNodes().isRestricted() && eligibleNodes().matches(resources.node());
+        return eligible() && !NodeProfile.mayAllRun(newestSettings());
     }
 
     private PollPolicy pollPolicy() {

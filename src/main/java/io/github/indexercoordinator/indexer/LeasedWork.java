@@ -5,6 +5,7 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
+import io.github.indexercoordinator.guard.HandlerProcess;
 import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.KilledChildren;
@@ -51,6 +52,7 @@ final class LeasedWork implements Lease.Listener {
     private final RunConnections connections;
     private @Nullable GuardedProcess process;
     private boolean stopping;
+    private boolean lossReported;
     private boolean killedChildren;
     private boolean mayHaveLeftStatements;
 
@@ -147,6 +149,13 @@ final class LeasedWork implements Lease.Listener {
         }
     }
 
+    /** Gives up a handler that is still running after {@code killGrace}. The guard kills a command by then anyway. */
+    void limitStopTime() {
+        if (process instanceof HandlerProcess handler) {
+            handler.abandonAfterGrace();
+        }
+    }
+
     /** Sends a signal, such as {@code INT}, to the running process, if there is one. */
     void signal(String name) {
         interrupt(SCAN_PATIENCE, target -> target.signal(name));
@@ -219,7 +228,29 @@ final class LeasedWork implements Lease.Listener {
 
     @Override
     public void lost(Lease.Loss how) {
-        owner.lost(how);
+        if (process instanceof HandlerProcess handler) {
+            handler.leaseLost();
+            lease.stop();
+        }
+        stopAfter(how);
+    }
+
+    /** A handler cannot be killed, so only its locks keep the next run from overlapping with it. */
+    @Override
+    public boolean keepsRevokedLocks() {
+        return process instanceof HandlerProcess;
+    }
+
+    @Override
+    public void revoked() {
+        stopAfter(Lease.Loss.REVOKED);
+    }
+
+    private void stopAfter(Lease.Loss how) {
+        if (!lossReported) {
+            lossReported = true;
+            owner.lost(how);
+        }
         stop();
     }
 

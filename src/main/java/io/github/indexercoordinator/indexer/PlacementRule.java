@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.NodeSelector;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.QueueReason;
@@ -19,14 +19,15 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies {@code nodes}, {@code maxRuns}, draining, the {@link HeadStart} and the {@link MissingStoreRule} to {@link
- * Decision}. A node that may not start a run decides as if a group's lock were taken, which stores the trigger for any
- * node that may. Used from the job's context.
+ * Applies the {@link NodeProfile}, {@code maxRuns}, draining, the {@link HeadStart} and the {@link MissingStoreRule}
+ * to {@link Decision}. A node that may not start a run decides as if a group's lock were taken, which stores the
+ * trigger for any node that may. Used from the job's context.
  */
 final class PlacementRule implements Race.Rule {
     private final Decision.Terms terms;
-    private final String job;
-    private final NodeSelector nodes;
+    private final IndexerSettings job;
+    private final boolean eligible;
+    private final BooleanSupplier handlerStillRunning;
     private final JobPeers peers;
     private final MissingStoreRule missingStore;
     private final BooleanSupplier draining;
@@ -45,8 +46,9 @@ final class PlacementRule implements Race.Rule {
                 job.whenBusy() == WhenBusy.QUEUE,
                 resources.remember(),
                 job.policy().onInterrupt() == OnInterrupt.FAIL);
-        this.job = job.id();
-        this.nodes = job.policy().nodes();
+        this.job = job;
+        eligible = resources.profile().mayRun(job);
+        handlerStillRunning = () -> resources.hasRunningHandler(job.id());
         this.peers = resources.peers();
         boolean hasFallback = resources.stores().haveOptionalFallback();
         missingStore = new MissingStoreRule(
@@ -76,23 +78,23 @@ final class PlacementRule implements Race.Rule {
     private boolean mayLeaveToOthers(List<TriggerRequest> triggers) {
         return !triggers.isEmpty()
                 && triggers.stream().allMatch(trigger -> trigger.source().equals(SchedulePoller.SOURCE))
-                && nodes.matches(terms.node())
+                && eligible
                 && !draining.getAsBoolean()
                 && hasOtherEligible(peers.recentNodes().get());
     }
 
-    private boolean hasOtherEligible(List<String> names) {
-        return names.stream().anyMatch(other -> !other.equals(terms.node()) && nodes.matches(other));
+    private boolean hasOtherEligible(List<NodeProfile> nodes) {
+        return nodes.stream().anyMatch(other -> !other.name().equals(terms.node()) && other.mayRun(job));
     }
 
     private Duration headStartLeft(Ledger ledger, TriggerRequest slot, Duration now) {
         // The arrival time is rounded up.
         Duration waited = Collections.max(List.of(Duration.ZERO, now.minus(slot.receivedAt())));
         boolean failedHere = HeadStart.hasJustFailedOn(terms.node(), ledger);
-        return peers.slots().acquireUnlessDelayed(job, runs -> {
+        return peers.slots().acquireUnlessDelayed(job.id(), runs -> {
             Duration headStart = failedHere
                     ? HeadStart.AFTER_FAILURE
-                    : HeadStart.whenBusy(runs, terms.node(), job, slot.id().orElse(""));
+                    : HeadStart.whenBusy(runs, terms.node(), job.id(), slot.id().orElse(""));
             return Collections.max(List.of(Duration.ZERO, headStart.minus(waited)));
         });
     }
@@ -104,7 +106,7 @@ final class PlacementRule implements Race.Rule {
 
     /** Takes a slot for the run, or returns why this node may not start it. */
     private Optional<QueueReason> admit(Ledger ledger, LockObservation locks) {
-        if (!nodes.matches(terms.node())) {
+        if (!eligible || handlerStillRunning.getAsBoolean()) {
             return Optional.of(QueueReason.NODES);
         }
         if (draining.getAsBoolean()) {

@@ -88,7 +88,8 @@ final class Run implements Lease.Listener {
         host = new WorkHost(
                 resources.stores(), resources.database(), timers, resources.clock(), resources.random(), context);
         work = new LeasedWork(lockTerms, grant, memory, settings.killGrace(), host, this);
-        plan = resources.plans().of(start, settings);
+        // A handler has no exit code to which successCodes could apply.
+        plan = settings.hasCommand() ? resources.plans().of(start, settings) : RunPlan.of(List.of(), List.of(0));
         tail = new OutputTail(resources.outputTail());
         kept = resources.outputs().begin(start.id());
         begun = resources.clock().now();
@@ -109,6 +110,7 @@ final class Run implements Lease.Listener {
     /** Ends its commands before their time; the run is owed then. */
     void interrupt() {
         stop(RunOutcome.INTERRUPTED);
+        work.limitStopTime();
     }
 
     /** A store may have forgotten the locks. */
@@ -369,8 +371,10 @@ final class Run implements Lease.Listener {
 
     private void abandoned(Throwable cause) {
         close();
-        error().addKeyValue("reason", cause.getMessage())
-                .log("cannot confirm that all of the command's processes have exited; its lock is left to expire");
+        String fault = settings.hasCommand()
+                ? "cannot confirm that all of the command's processes have exited"
+                : "the handler has not stopped, and may overlap with a run on another node";
+        error().addKeyValue("reason", cause.getMessage()).log(fault + "; its lock is left to expire");
         over.complete();
     }
 

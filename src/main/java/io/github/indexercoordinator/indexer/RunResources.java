@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.time.BootClock;
@@ -50,4 +52,14 @@ public record RunResources(
         UnaryOperator<String> mask,
         Optional<DatabaseSessions> database,
         RunPlans plans,
-        JobPeers peers) {}
+        JobPeers peers) {
+    /** Which jobs this node may run. */
+    NodeProfile profile() {
+        return HandlerHost.profile(node, launcher);
+    }
+
+    /** Whether the job's handler is still running here, although its run has ended. */
+    boolean hasRunningHandler(String job) {
+        return launcher instanceof HandlerHost handlers && handlers.isRunning(job);
+    }
+}

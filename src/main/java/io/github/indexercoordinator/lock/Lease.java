@@ -69,6 +69,14 @@ public final class Lease {
 
         /** The work must stop now, so that it has exited when the lease ends. Called at most once. */
         void lost(Loss reason);
+
+        /** Whether revoked locks are still renewed, because the work has no limit on its time to stop. */
+        default boolean keepsRevokedLocks() {
+            return false;
+        }
+
+        /** Replaces {@link #lost} for a revocation whose locks are kept. May be called more than once. */
+        default void revoked() {}
     }
 
     /** Why a lease was lost. The names are public: they appear as the {@code cause} of {@code lock-lost}. */
@@ -177,17 +185,16 @@ public final class Lease {
     private void renew(StoreLease part) {
         // If this process was suspended, the guard has already killed the work, whatever the stores reply.
         loseIfDue();
-        if (isStopped() || part.awaitingReply) {
+        if (isStopped() || part.awaitingReply || (part.revoked && lost)) {
             return;
         }
         part.awaitingReply = true;
         Duration sent = clock.now();
         Copy base = baseForWrite(part);
         Ledger next = base.ledger().merge(known);
-        Write write = Write.acquire(
-                lockTerms.names(), base, next, grant.run().ownerToken(), lockTerms.ttl(), Optional.empty());
+        Write write = Write.acquire(lockTerms.names(), base, next, tokenIn(part), lockTerms.ttl(), Optional.empty());
         Runnable answered = listener.renewing(part.store.name());
-        part.store.write(write).onComplete(answer -> {
+        send(part, write).onComplete(answer -> {
             answered.run();
             part.awaitingReply = false;
             part.lastWriteFailed = answer.failed();
@@ -195,6 +202,26 @@ public final class Lease {
                 renewed(part, sent, base.after(write, next), answer);
             }
         });
+    }
+
+    /** Revoked locks are read first, because the write would take them again after an operator has freed them. */
+    private Future<View> send(StoreLease part, Write write) {
+        if (!part.revoked) {
+            return part.store.write(write);
+        }
+        return part.store
+                .read(lockTerms.names())
+                .compose(view -> hasAllLocks(part, view) && !isStopped()
+                        ? part.store.write(write)
+                        : Future.succeededFuture(view));
+    }
+
+    private String tokenIn(StoreLease part) {
+        return part.revoked ? revokedToken() : grant.run().ownerToken();
+    }
+
+    private boolean hasAllLocks(StoreLease part, View view) {
+        return view.locks().stream().allMatch(lock -> lock.owner().equals(tokenIn(part)));
     }
 
     private Copy baseForWrite(StoreLease part) {
@@ -226,13 +253,20 @@ public final class Lease {
         boolean superseded =
                 copy.newerFormat() || copy.ledger().fence() > grant.run().fence();
         noteRefusal(part, copy.ledger(), reply);
+        boolean revoked = part.revoked || isRevokedIn(copy.ledger());
+        if (revoked && !lost && listener.keepsRevokedLocks() && hasAllLocks(part, reply)) {
+            learn(part, copy);
+            renewIn(part, jitter());
+            listener.revoked();
+            return;
+        }
         Optional<String> secondHolder = part.otherOwners.liveOwner(others, reply.clockMicros(), clock.now());
         secondHolder.ifPresent(owner -> remember(Overlap.record(known, grant.run(), owner, reply.clockMicros())));
 
         boolean displaced = !others.isEmpty() || (gone && superseded);
         // A later run in a store that held our locks means that they were revoked or lost, and then granted again.
         boolean replaced = displaced && superseded && holds(part);
-        if (part.revoked || isRevokedIn(copy.ledger())) {
+        if (revoked) {
             loseNow(Loss.REVOKED);
         } else if (secondHolder.isPresent() || replaced || (displaced && !survivesWithout(part))) {
             loseNow(lossReason(others, copy.ledger()));
@@ -241,8 +275,12 @@ public final class Lease {
             if (displaced) {
                 stopRelyingOn(part);
             }
-            renewIn(part, others.isEmpty() ? Duration.ofNanos(1000L * random.nextInt(MAX_JITTER_MICROS)) : RETRY);
+            renewIn(part, others.isEmpty() ? jitter() : RETRY);
         }
+    }
+
+    private Duration jitter() {
+        return Duration.ofNanos(1000L * random.nextInt(MAX_JITTER_MICROS));
     }
 
     private boolean holds(StoreLease part) {

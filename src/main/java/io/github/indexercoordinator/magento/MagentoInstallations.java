@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads installations on this host. */
+/** Reads the Magento installations on this host. */
 public final class MagentoInstallations implements Installations {
     private final Map<String, String> environment;
     private final String php;
@@ -34,12 +34,12 @@ public final class MagentoInstallations implements Installations {
     private final Set<String> mentioned;
 
     /**
-     * A reader.
+     * Creates a reader.
      *
-     * @param environment the process's; Magento's own variables in it are stronger than its files
+     * @param environment the process's variables; Magento's own among them override its files
      * @param php the program that evaluates {@code env.php}; it may be missing
-     * @param stateFolder where answers of Magento are kept
-     * @param asRoot whether this is root, who executes nothing of an installation
+     * @param stateFolder where Magento's list of indexers is cached
+     * @param asRoot whether this process runs as root, in which case it executes none of the installation's code
      */
     public MagentoInstallations(Map<String, String> environment, String php, Path stateFolder, boolean asRoot) {
         this(environment, php, stateFolder, asRoot, false, Set.of());
@@ -60,17 +60,24 @@ public final class MagentoInstallations implements Installations {
         this.mentioned = mentioned;
     }
 
-    /** One that reads no installation whose indexers Magento does not name itself, as while its cache is cold. */
+    /**
+     * {@return a reader that fails if Magento itself cannot list its indexers, instead of inferring them from its
+     * files}
+     */
     public MagentoInstallations insisting() {
         return new MagentoInstallations(environment, php, stateFolder, asRoot, true, mentioned);
     }
 
-    /** A reader that bypasses its cache if a command line names a declared indexer that the cache lacks. */
+    /**
+     * {@return a reader that bypasses its cache if a command line names a declared indexer that the cache lacks}
+     *
+     * @param arguments the words of the command line
+     */
     public MagentoInstallations forArguments(List<String> arguments) {
         return new MagentoInstallations(environment, php, stateFolder, asRoot, insists, Set.copyOf(arguments));
     }
 
-    /** One for this process. */
+    /** {@return a reader with this process's environment and user} */
     public static MagentoInstallations ofProcess() {
         Map<String, String> environment = System.getenv();
         Path home = Path.of(System.getProperty("user.home"));

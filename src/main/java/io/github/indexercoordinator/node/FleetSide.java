@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.HostName;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.LocalProblems;
@@ -61,7 +62,8 @@ final class FleetSide {
                 localProblems,
                 role -> new StoreAddresses(live.current()).clientName(role),
                 job -> vertx.executeBlocking(() -> live.redactor().redact(startFault(job)), false),
-                retiring);
+                retiring,
+                () -> HandlerHost.availableIn(host.launcher()));
         monitor = new FleetMonitor(live, FleetSources.of(servers.stores()), node, host.clock());
         monitor.subscribe(new FleetMetrics(host.metrics(), monitor, metrics.successes())::update);
         monitor.subscribe(report -> logNewWarnings());

@@ -10,12 +10,12 @@ import java.time.Clock;
 import java.util.List;
 
 /**
- * What a node needs of the machine it runs on; tests put their own in.
+ * What a node needs from its host.
  *
- * @param clock decides
- * @param wallClock stands in events
+ * @param clock measures leases and deadlines
+ * @param wallClock supplies the times of events and schedules
  * @param launcher starts commands under the guard
- * @param metrics what {@code /metrics} shows; the node adds its own
+ * @param metrics the registry behind {@code /metrics}, to which the node adds its meters
  * @param statusPage replaces the socket's status page, unless it is {@link StatusPage#NONE}
  */
 public record HostResources(
@@ -24,13 +24,17 @@ public record HostResources(
         CommandLauncher launcher,
         PrometheusMeterRegistry metrics,
         StatusPage statusPage) {
-    /** Words how the fleet is, for people. */
+    /** Renders the fleet's status as text. */
     @FunctionalInterface
     public interface StatusPage {
         /**
-         * Its lines.
+         * Reads and renders the status.
          *
-         * @param named the indexers that are asked for; none: all
+         * @param configuration the node's configuration
+         * @param servers the node's store connections
+         * @param named the jobs to show; empty for all
+         * @param coloured whether to use ANSI colors
+         * @return the lines of the page
          */
         Future<List<String>> read(Configuration configuration, Servers servers, List<String> named, boolean coloured);
 
@@ -39,7 +43,13 @@ public record HostResources(
                 Future.failedFuture("this node has no status page; run the status command");
     }
 
-    /** With meters of its own. */
+    /**
+     * Uses a new meter registry and the default status page.
+     *
+     * @param clock measures leases and deadlines
+     * @param wallClock supplies the times of events and schedules
+     * @param launcher starts commands under the guard
+     */
     public HostResources(BootClock clock, Clock wallClock, CommandLauncher launcher) {
         this(clock, wallClock, launcher, NodeRegistry.empty(), StatusPage.NONE);
     }

@@ -3,9 +3,11 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.JobPeers;
 import io.github.indexercoordinator.indexer.RunResources;
 import io.github.indexercoordinator.indexer.followup.FollowUpVerticle;
@@ -83,6 +85,7 @@ final class Node implements StoreHealth.Listener {
         this.live = live;
         this.host = host;
         Configuration configuration = live.current();
+        NodeProfile profile = HandlerHost.profile(configuration.node(), host.launcher());
         json = new EventJson(configuration.node());
 
         stores = StoreConnections.ofNode(vertx, configuration, host.clock(), new StoreHealth(host.wallClock(), this));
@@ -114,7 +117,8 @@ final class Node implements StoreHealth.Listener {
 
         Supplier<TriggerRouter> routers =
                 () -> new TriggerRouter(vertx.eventBus(), DECISION_TIMEOUT, metrics.and(traces));
-        followUps = new FollowUpVerticle(live, stores.ledgers(), stores.operations(), routers.get(), host.wallClock());
+        followUps = new FollowUpVerticle(
+                profile, live, stores.ledgers(), stores.operations(), routers.get(), host.wallClock());
         pings = new PingVerticle(live, stores.operations());
         failedRuns = new FailedRuns(live, stores.records(), history.outputs()::of);
         events = new EventRouter(
@@ -137,6 +141,7 @@ final class Node implements StoreHealth.Listener {
         live.onChange(next -> {
             stores.ledgers().invalidateAll(); // Also drops the entries of removed jobs.
             metrics.setJobs(heartbeatIntervals());
+            profile.unusedHandlers(next).forEach(LOG::warn);
             readPastSuccesses();
         });
         constructed.complete();
@@ -174,16 +179,19 @@ final class Node implements StoreHealth.Listener {
                         live,
                         new LiveNodeReader(configuration, FleetSources.of(servers.stores()))::read,
                         this::recentNodes,
-                        () -> fleet.monitor()
-                                .snapshot()
-                                .map(FleetSnapshot::nodesWithAllStores)
-                                .orElse(List.of())));
+                        this::nodesWithAllStores));
     }
 
-    private List<String> recentNodes() {
+    private List<NodeProfile> nodesWithAllStores() {
+        return fleet.monitor().snapshot().stream()
+                .flatMap(snapshot -> snapshot.nodesWithAllStores().stream().map(snapshot::profileOf))
+                .toList();
+    }
+
+    private List<NodeProfile> recentNodes() {
         return fleet.monitor().snapshot().stream()
                 .flatMap(snapshot -> snapshot.liveNodes().stream())
-                .map(Member::name)
+                .map(Member::profile)
                 .toList();
     }
 

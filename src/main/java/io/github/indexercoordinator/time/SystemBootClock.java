@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * The host's boot clock as the guard reads it too: {@code /proc/uptime}, in steps of 10 ms; where there is no such file, the wall
- * clock. One reading costs a system call of some microseconds. Any thread may ask; an interrupt does no harm.
+ * Reads {@code /proc/uptime}, as the guard does, in steps of 10 ms. Without that file it uses the wall clock. A reading
+ * takes a few microseconds. Thread-safe.
  */
 public final class SystemBootClock implements BootClock {
     private static final int LONGEST = 64;
@@ -23,7 +23,7 @@ public final class SystemBootClock implements BootClock {
         this.millis = millis;
     }
 
-    /** The clock of this host. */
+    /** {@return the boot clock of this host} */
     public static SystemBootClock ofThisHost() {
         return ofFile("/proc/uptime");
     }

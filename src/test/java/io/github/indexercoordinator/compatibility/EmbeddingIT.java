@@ -2,6 +2,7 @@ package io.github.indexercoordinator.compatibility;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,6 +35,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes inside Java applications, with the current classes and those of earlier releases. */
 final class EmbeddingIT {
+    private static final String BUILD_CLASS_PATH =
+            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
+
     @AutoClose
     private final TestStores stores = new TestStores();
 
@@ -139,6 +144,22 @@ final class EmbeddingIT {
     }
 
     @Test
+    void aSecondNodeOnOneVertxCausesAWarning() throws Exception {
+        try (LogCapture log = new LogCapture("ROOT")) {
+            answer(answer(EmbeddedNode.start(application, configuration("closed", Setup.MEMORY)))
+                    .close());
+            answer(EmbeddedNode.start(application, configuration("first", Setup.MEMORY)));
+            answer(EmbeddedNode.start(application, configuration("second", Setup.MEMORY)));
+
+            assertThat(log.messages(Level.WARN))
+                    .filteredOn(message -> message.contains("shares its Vertx"))
+                    .singleElement()
+                    .asString()
+                    .contains("second");
+        }
+    }
+
+    @Test
     void anInvalidConfigurationFailsTheStart() throws Exception {
         Path file = Files.writeString(folder.resolve("invalid.yaml"), "lock: { ttl: soon }");
         assertThatThrownBy(() -> answer(EmbeddedNode.start(application, file)))
@@ -166,7 +187,7 @@ final class EmbeddingIT {
 
     @Tag("slow")
     @Test
-    void theExampleProjectRunsOnTheThinArtifact() throws Exception {
+    void theExampleProjectRunsOnTheThinArtifactAndSurvivesAKilledNode() throws Exception {
         String thin = "target/indexer-coordinator-" + Version.current() + ".jar";
         try (ZipFile jar = new ZipFile(thin)) {
             assertThat(jar.stream().map(ZipEntry::getName)).noneMatch(name -> name.matches("io/vertx/.*|.*logback.*"));
@@ -176,12 +197,60 @@ final class EmbeddingIT {
                 "./mvnw", "-B", "-q", "install:install-file", "-Dfile=" + thin, "-DpomFile=pom.xml"));
         Programs.run(new ProcessBuilder("cp", "-R", "docs/examples/embedding/.", folder.toString()));
 
-        ProcessBuilder example =
-                new ProcessBuilder("./mvnw", "-B", "-q", "-f", folder.toString(), "compile", "exec:exec");
+        ProcessBuilder example = new ProcessBuilder(
+                "./mvnw",
+                "-B",
+                "-q",
+                "-f",
+                folder.toString(),
+                "compile",
+                "exec:exec",
+                BUILD_CLASS_PATH,
+                "-Dmdep.outputFile=" + folder.resolve("classpath"));
         example.environment().put("XDG_STATE_HOME", folder.toString());
         assertThat(Programs.run(example.redirectErrorStream(true)))
                 .contains("report succeeded")
                 .doesNotContain("ERROR");
+        assertTakeoverBetweenExamples();
+    }
+
+    private void assertTakeoverBetweenExamples() throws Exception {
+        List<Process> started = new ArrayList<>();
+        try {
+            started.add(startExample("app1", 600));
+            pollSlowly("the first node runs the handler", () -> output("app1").contains("page 1 of attempt 1"));
+            started.add(startExample("app2", 1));
+            pollSlowly("the second node skips its trigger", () -> output("app2").contains("trigger skipped"));
+            assertThat(output("app2")).doesNotContain("page 1");
+
+            started.get(0).destroyForcibly();
+
+            pollSlowly("the second node takes over", () -> output("app2").contains("report succeeded"));
+            assertThat(output("app2")).contains("page 1 of attempt 2");
+        } finally {
+            started.forEach(process -> process.destroyForcibly().onExit().join());
+        }
+    }
+
+    private Process startExample(String node, int pages) throws Exception {
+        Path directory = Files.createDirectory(folder.resolve(node));
+        Files.writeString(directory.resolve("coordinator.yaml"), stores.yaml(Setup.BOTH) + """
+                node: %s
+                http: { port: 0, token: not-a-secret }
+                lock: { ttl: 15s, heartbeat: 2s, killGrace: 1s }
+                indexers: { report: { command: [] } }
+                """.formatted(node));
+        String classPath = folder.resolve("target/classes") + ":" + Files.readString(folder.resolve("classpath"));
+        ProcessBuilder example = Programs.java("-Dpages=" + pages, "-cp", classPath, "example.Application");
+        example.environment().put("XDG_STATE_HOME", directory.toString());
+        return example.directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile())
+                .start();
+    }
+
+    private String output(String node) throws Exception {
+        return Files.readString(folder.resolve(node).resolve("output"));
     }
 
     private void compile(Release release, Path jar) {

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.indexer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.lock.Ledger;
@@ -193,7 +194,9 @@ final class FallbackFleet {
                             none.dependentsOf(),
                             none.liveNodes(),
                             none.recentNodes(),
-                            () -> reportingBothStores,
+                            () -> reportingBothStores.stream()
+                                    .map(NodeProfile::withoutHandlers)
+                                    .toList(),
                             job -> Optional.of("mysql").filter(store -> needingMysql.contains(job))));
         }
     }

@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
@@ -150,7 +151,7 @@ final class Node {
         if (fleet.followsUp()) {
             LockOperations locks = new LockOperations(stores());
             new FollowUpLoop(
-                            "n" + id,
+                            NodeProfile.withoutHandlers("n" + id),
                             new LedgerCache(locks, clock()),
                             locks,
                             trigger -> indexer(trigger.job()).trigger(trigger, decision -> {}),

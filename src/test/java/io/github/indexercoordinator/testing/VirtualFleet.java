@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Installations;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunOutcome;
@@ -189,6 +190,10 @@ public final class VirtualFleet {
         return operations().status(job).result().ledger();
     }
 
+    private List<NodeProfile> profiles() {
+        return nodes.keySet().stream().map(NodeProfile::withoutHandlers).toList();
+    }
+
     private final class VirtualNode implements Timers {
         private final Map<String, JobWorker> jobs = new LinkedHashMap<>();
 
@@ -199,7 +204,7 @@ public final class VirtualFleet {
                     .forEach((id, settings) -> jobs.put(id, new JobWorker(settings, resources, this, Runnable::run)));
             jobs.values().forEach(JobWorker::start);
             new FollowUpLoop(
-                            configuration.node(),
+                            NodeProfile.withoutHandlers(configuration.node()),
                             new LedgerCache(operations(), time),
                             operations(),
                             trigger -> job(trigger.job()).trigger(trigger, decision -> {}),
@@ -250,8 +255,8 @@ public final class VirtualFleet {
                     plans.apply(configuration),
                     JobPeers.of(
                             new LiveConfiguration(configuration),
-                            () -> Future.succeededFuture(List.copyOf(nodes.keySet())),
-                            () -> List.copyOf(nodes.keySet()),
+                            () -> Future.succeededFuture(profiles()),
+                            VirtualFleet.this::profiles,
                             List::of));
         }
     }

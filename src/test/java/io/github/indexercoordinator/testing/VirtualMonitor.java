@@ -20,6 +20,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** One node's heartbeats, health rules and notifier in a {@link VirtualFleet}. */
@@ -71,7 +72,8 @@ public final class VirtualMonitor {
                 new LocalProblems(live.redactor()),
                 role -> role,
                 job -> Future.succeededFuture(""),
-                List::of);
+                List::of,
+                Set::of);
         return new PollerBridge(live, sources, node, time);
     }
 

@@ -75,7 +75,7 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
         refuse(
                 scope.jobs().stream()
                         .filter(job -> fleet.liveNodes().stream()
-                                .noneMatch(node -> job.policy().nodes().matches(node.name())))
+                                .noneMatch(node -> node.profile().mayRun(job)))
                         .map(IndexerSettings::id),
                 ExitCode.UNAVAILABLE,
                 "no node is up that may run %s; start one");

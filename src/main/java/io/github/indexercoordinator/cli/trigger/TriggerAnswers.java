@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli.trigger;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.text.EventText;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
@@ -107,7 +108,7 @@ final class TriggerAnswers {
         return unavailable(SkipReason.UNAVAILABLE, "a lock store is unavailable or rejects writes")
                 .or(() -> unavailable(SkipReason.DRAINING, "the nodes that could run it are shutting down"))
                 .or(() -> rejection.map(error -> Verdict.refusal(ExitCode.USAGE, error)))
-                .or(() -> unavailable(SkipReason.NOT_ELIGIBLE, "none of the nodes that may run this job is up"));
+                .or(() -> unavailable(SkipReason.NOT_ELIGIBLE, NodeProfile.NO_ELIGIBLE_NODE));
     }
 
     private Optional<Verdict> unavailable(SkipReason reason, String cause) {

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.JobPolicy;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class FollowUpLoop {
     private static final Logger LOG = LoggerFactory.getLogger(FollowUpLoop.class);
 
-    private final String node;
+    private final NodeProfile node;
     private final LedgerCache ledgers;
     private final LockOperations locks;
     private final Consumer<Trigger> triggers;
@@ -68,13 +69,14 @@ public final class FollowUpLoop {
     /** @param polled stays true after a reload, because a run that started before it can still store a retry */
     private record WatchedJob(
             JobPolicy policy,
+            boolean eligible,
             List<String> upstreamJobs,
             List<String> indexes,
             Optional<CatchUpRule> catchUp,
             boolean polled) {}
 
     public FollowUpLoop(
-            String node,
+            NodeProfile node,
             LedgerCache ledgers,
             LockOperations locks,
             Consumer<Trigger> triggers,
@@ -111,6 +113,7 @@ public final class FollowUpLoop {
                     settings.id(),
                     new WatchedJob(
                             policy,
+                            node.mayRun(settings),
                             IndexSources.jobsBefore(settings),
                             IndexSources.indexesBefore(settings),
                             catchUp,
@@ -207,14 +210,14 @@ public final class FollowUpLoop {
         if (job == null || stopped) {
             return;
         }
-        Optional<RetryRule.Planned> retry = RetryRule.next(status, node);
+        Optional<RetryRule.Planned> retry = RetryRule.next(status, node.name());
         if (job.polled() || retry.isPresent()) {
             includeInNextPoll(id);
         }
         retry.map(RetryRule.Planned::dueIn)
                 .filter(dueIn -> !dueIn.isZero())
                 .ifPresent(dueIn -> retryTimers.put(id, timers.after(dueIn, () -> checkSoon(List.of(id)))));
-        if (job.policy().nodes().matches(node) && status.remainingPause().isEmpty()) {
+        if (job.eligible() && status.remainingPause().isEmpty()) {
             retry.filter(planned -> planned.dueIn().isZero())
                     .map(RetryRule.Planned::trigger)
                     .ifPresent(triggers);

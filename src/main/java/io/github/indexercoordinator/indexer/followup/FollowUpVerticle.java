@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.indexer.followup;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
@@ -26,6 +27,7 @@ public final class FollowUpVerticle extends VerticleBase {
     /** Must be shorter than {@link HeadStart#AFTER_FAILURE}. */
     private static final Duration POLL_INTERVAL_WITHOUT_EVENTS = Duration.ofSeconds(1);
 
+    private final NodeProfile node;
     private final LiveConfiguration live;
     private final LedgerCache ledgers;
     private final LockOperations locks;
@@ -34,11 +36,13 @@ public final class FollowUpVerticle extends VerticleBase {
     private volatile @Nullable FollowUpLoop loop;
 
     public FollowUpVerticle(
+            NodeProfile node,
             LiveConfiguration live,
             LedgerCache ledgers,
             LockOperations locks,
             TriggerRouter router,
             InstantSource wallClock) {
+        this.node = node;
         this.live = live;
         this.ledgers = ledgers;
         this.locks = locks;
@@ -50,7 +54,7 @@ public final class FollowUpVerticle extends VerticleBase {
     public Future<?> start() {
         boolean receivesEvents = live.current().redis().topology() != RedisSettings.Topology.NONE;
         FollowUpLoop started = new FollowUpLoop(
-                live.current().node(),
+                node,
                 ledgers,
                 locks,
                 this::send,

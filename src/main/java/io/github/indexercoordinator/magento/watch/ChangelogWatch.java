@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
@@ -85,8 +86,7 @@ public final class ChangelogWatch extends VerticleBase {
         Duration interval =
                 current.configuration().magento().map(MagentoSettings::watch).orElse(Duration.ZERO);
         Optional<IndexerSettings> job = current.indexCron()
-                .filter(cron ->
-                        cron.policy().nodes().matches(current.configuration().node()));
+                .filter(NodeProfile.withoutHandlers(current.configuration().node())::mayRun);
         if (interval.isZero() || job.isEmpty()) {
             return Future.succeededFuture(SLOW_POLL);
         }

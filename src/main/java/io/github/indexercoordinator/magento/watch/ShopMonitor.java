@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.PhpScript;
@@ -172,9 +173,8 @@ public final class ShopMonitor extends VerticleBase {
                     }
                     current.all().stream()
                             .filter(IndexerSettings::runsExtensionJobs)
-                            .filter(job -> job.policy()
-                                    .nodes()
-                                    .matches(current.configuration().node()))
+                            .filter(NodeProfile.withoutHandlers(
+                                    current.configuration().node())::mayRun)
                             // Without a report, only Magento can tell whether a job is due.
                             .filter(job -> report.map(
                                             known -> known.hasJobDue(clock.instant()) || hasStaleProblem(job, known))

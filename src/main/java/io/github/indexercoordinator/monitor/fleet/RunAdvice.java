@@ -11,7 +11,11 @@ public final class RunAdvice {
     private RunAdvice() {}
 
     public static String of(IndexerSettings job) {
-        return isCrontabLine(job) ? "run its crontab line" : "indexer-coordinator trigger " + job.id();
+        String trigger = "indexer-coordinator trigger " + job.id();
+        if (!isCrontabLine(job)) {
+            return trigger;
+        }
+        return job.hasCommand() ? "run its crontab line" : "run its crontab line, or if it has a handler: " + trigger;
     }
 
     /** The same for a job that is paused. */
@@ -20,6 +24,6 @@ public final class RunAdvice {
     }
 
     private static boolean isCrontabLine(IndexerSettings job) {
-        return job.command().equals(PLACEHOLDER);
+        return job.command().equals(PLACEHOLDER) || (!job.hasCommand() && !job.hasAutomaticRuns());
     }
 }

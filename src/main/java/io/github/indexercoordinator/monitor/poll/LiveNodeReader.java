@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.poll;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -18,32 +19,32 @@ public final class LiveNodeReader {
 
     private final Configuration configuration;
     private final FleetSources sources;
-    private Future<List<String>> reading = Future.succeededFuture(List.of());
+    private Future<List<NodeProfile>> reading = Future.succeededFuture(List.of());
 
     public LiveNodeReader(Configuration configuration, FleetSources sources) {
         this.configuration = configuration;
         this.sources = sources;
     }
 
-    /** The names of the nodes that are or may be up. Fails if they are unknown. */
-    public synchronized Future<List<String>> read() {
+    /** The nodes that are or may be up. Fails if they are unknown. */
+    public synchronized Future<List<NodeProfile>> read() {
         if (reading.isComplete()) {
             reading = new FleetReader(configuration, sources)
                     .read(List.of())
-                    .compose(this::names)
+                    .compose(this::profiles)
                     .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
         return reading;
     }
 
-    private Future<List<String>> names(FleetSnapshot fleet) {
-        List<String> names = fleet.nodes().stream()
+    private Future<List<NodeProfile>> profiles(FleetSnapshot fleet) {
+        List<NodeProfile> profiles = fleet.nodes().stream()
                 .flatMap(nodes -> Stream.concat(nodes.live().stream(), nodes.uncertain().stream()))
-                .map(Member::name)
+                .map(Member::profile)
                 .toList();
         // A list without the reading node is outdated, as after a store outage.
-        return names.contains(configuration.node())
-                ? Future.succeededFuture(names)
+        return profiles.stream().map(NodeProfile::name).anyMatch(configuration.node()::equals)
+                ? Future.succeededFuture(profiles)
                 : Future.failedFuture("the list of nodes is incomplete");
     }
 }

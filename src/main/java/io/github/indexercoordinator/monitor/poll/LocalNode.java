@@ -5,6 +5,7 @@ import io.github.indexercoordinator.monitor.fleet.LocalProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -15,6 +16,7 @@ import java.util.function.UnaryOperator;
  * @param connectionName gives the Redis client name for a role, under the current configuration
  * @param startFault checks why a job's command cannot start on this host; yields an empty text if it can
  * @param retiring the removed jobs whose workers still run, or have triggers to decide
+ * @param handlers the jobs whose Java handler the node can call now
  */
 public record LocalNode(
         String version,
@@ -22,4 +24,5 @@ public record LocalNode(
         LocalProblems problems,
         UnaryOperator<String> connectionName,
         Function<IndexerSettings, Future<String>> startFault,
-        Supplier<List<RemovedJob>> retiring) {}
+        Supplier<List<RemovedJob>> retiring,
+        Supplier<Set<String>> handlers) {}

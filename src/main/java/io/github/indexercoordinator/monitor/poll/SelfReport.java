@@ -147,7 +147,8 @@ final class SelfReport {
                 unknown,
                 new TreeMap<>(missed),
                 new TreeMap<>(startFaults),
-                removed.watched());
+                removed.watched(),
+                node.handlers().get());
         return new Member(name, node.version(), node.host(), configuration.hash(), database, now, Optional.of(report));
     }
 }

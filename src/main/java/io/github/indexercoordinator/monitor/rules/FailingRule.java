@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -113,7 +114,9 @@ final class FailingRule implements HealthRule {
                 .filter(member -> member.name().equals(failure.node()))
                 .findFirst();
         boolean removed = node.isEmpty() && !fleet.liveNodes().isEmpty();
-        if (removed || !job.settings().policy().nodes().matches(failure.node())) {
+        // An exec brings its own command, so it needs no handler.
+        NodeProfile profile = failure.byExec() ? NodeProfile.unknown(failure.node()) : fleet.profileOf(failure.node());
+        if (removed || !profile.mayRun(job.settings())) {
             return false;
         }
         Optional<NodeReport> report = node.flatMap(Member::report);

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.NodeSelector;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -9,7 +11,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.util.List;
 
-/** Nodes are running, but none that a job's {@code nodes} setting allows. */
+/** Nodes are running, but none that a job's {@code nodes} setting allows, or none with its handler. */
 final class NoEligibleNodeRule extends NodeRule {
     @Override
     public ProblemKind kind() {
@@ -19,28 +21,48 @@ final class NoEligibleNodeRule extends NodeRule {
     @Override
     void check(Membership nodes, FleetSnapshot fleet, Findings findings) {
         for (JobStatus job : fleet.jobs()) {
-            NodeSelector allowed = job.settings().policy().nodes();
-            if (!allowed.isRestricted() || includes(nodes.live(), allowed)) {
+            IndexerSettings settings = job.settings();
+            if (NodeProfile.mayAllRun(settings) || !needsNode(job) || includes(nodes.live(), settings)) {
                 continue;
             }
-            if (nodes.live().isEmpty() || includes(nodes.uncertain(), allowed)) {
+            if (nodes.live().isEmpty() || includes(nodes.uncertain(), settings)) {
                 findings.unknown(job.name());
             } else {
                 // A crash is already reported as node-gone, and a start or restart should notify no one.
-                boolean quiet = includes(nodes.gone(), allowed)
+                boolean quiet = includes(nodes.gone(), settings)
                         || nodes.isStarting(fleet.at())
-                        || nodes.justStopped(fleet.at()).stream().anyMatch(allowed::matches);
-                findings.report(Problem.critical(
-                                kind(),
-                                job.name(),
-                                "No node that may run " + job.name() + " is up (nodes: " + allowed + ")",
-                                "Start one of these nodes, or change the job's nodes setting and reload")
-                        .withQuiet(quiet));
+                        || nodes.justStopped(fleet.at()).stream()
+                                .anyMatch(name -> NodeProfile.unknown(name).mayRun(settings));
+                findings.report(problem(settings).withQuiet(quiet));
             }
         }
     }
 
-    private static boolean includes(List<Member> members, NodeSelector allowed) {
-        return members.stream().map(Member::name).anyMatch(allowed::matches);
+    /** False for a job without a command that may be only a lock for {@code exec}. */
+    static boolean needsNode(JobStatus job) {
+        return job.settings().hasCommand()
+                || job.settings().hasAutomaticRuns()
+                || job.lock().ledger().hasPendingRun();
+    }
+
+    private Problem problem(IndexerSettings job) {
+        NodeSelector allowed = job.policy().nodes();
+        String listed = allowed.isRestricted() ? " (nodes: " + allowed + ")" : "";
+        return job.hasCommand()
+                ? Problem.critical(
+                        kind(),
+                        job.id(),
+                        "No node that may run " + job.id() + " is up" + listed,
+                        "Start one of these nodes, or change the job's nodes setting and reload")
+                : Problem.critical(
+                        kind(),
+                        job.id(),
+                        "No node can run the handler of " + job.id() + listed,
+                        "Start the application that has the handler,"
+                                + " or restart it if its log says that the handler has not stopped");
+    }
+
+    private static boolean includes(List<Member> members, IndexerSettings job) {
+        return members.stream().anyMatch(node -> node.profile().mayRun(job));
     }
 }

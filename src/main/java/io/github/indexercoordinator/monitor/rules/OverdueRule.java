@@ -94,8 +94,8 @@ final class OverdueRule extends JobRule {
                 || BlockedRule.endlessExternalLock(job).isPresent()) {
             return true;
         }
-        Predicate<Member> eligible = node -> job.settings().policy().nodes().matches(node.name());
-        if (fleet.liveNodes().stream().noneMatch(eligible)) {
+        Predicate<Member> eligible = node -> node.profile().mayRun(job.settings());
+        if (NoEligibleNodeRule.needsNode(job) && fleet.liveNodes().stream().noneMatch(eligible)) {
             return !fleet.liveNodes().isEmpty();
         }
         Ledger ledger = job.lock().ledger();

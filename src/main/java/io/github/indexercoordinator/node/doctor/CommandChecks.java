@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.guard.ProgramFiles;
 import java.io.IOException;
@@ -29,13 +30,17 @@ public record CommandChecks(String searchPath, String user) {
         List<IndexerSettings> jobs = new ArrayList<>();
         List<Finding> findings = new ArrayList<>();
         for (IndexerSettings job : configuration.indexers().values()) {
-            if (configuration.isLockOnly(job) && of(start(job), job.id()).grade() == Finding.Grade.PROBLEM) {
+            if (!job.hasCommand()) {
+                findings.add(Finding.ok(
+                        "command",
+                        job.id() + " has no command; it runs only under exec or on a node with its Java handler"));
+            } else if (configuration.isLockOnly(job) && of(start(job), job.id()).grade() == Finding.Grade.PROBLEM) {
                 findings.add(Finding.ok(
                         "command",
                         job.id() + " works as a lock for exec; a trigger would fail on this host, because its"
                                 + " default command " + job.command().get(0) + " cannot be started in "
                                 + job.directory()));
-            } else if (job.policy().nodes().matches(configuration.node())) {
+            } else if (NodeProfile.withoutHandlers(configuration.node()).mayRun(job)) {
                 jobs.add(job);
             }
         }
@@ -46,6 +51,7 @@ public record CommandChecks(String searchPath, String user) {
     /** One finding for each program and directory. */
     public List<Finding> of(Collection<IndexerSettings> indexers) {
         Map<Start, List<String>> starts = indexers.stream()
+                .filter(IndexerSettings::hasCommand)
                 .collect(Collectors.groupingBy(
                         this::start, LinkedHashMap::new, Collectors.mapping(IndexerSettings::id, Collectors.toList())));
         return starts.entrySet().stream()

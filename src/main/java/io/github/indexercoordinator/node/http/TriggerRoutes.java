@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.indexer.NodePhase;
@@ -101,7 +102,7 @@ public record TriggerRoutes(
                 && SkipReason.DRAINING.label().equals(decision.getString("reason"))) {
             request.fail(stopping());
         } else if (SkipReason.NOT_ELIGIBLE.label().equals(decision.getString("reason"))) {
-            request.fail(new HttpException(503, "The job was not started: none of the nodes that may run it is up."));
+            request.fail(new HttpException(503, "The job was not started: " + NodeProfile.NO_ELIGIBLE_NODE + "."));
         } else {
             boolean wanted = !request.queryParam("decision").isEmpty();
             accepted(request, wanted ? answer(trigger).put("decision", decision) : answer(trigger));

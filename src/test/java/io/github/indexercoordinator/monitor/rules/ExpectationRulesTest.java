@@ -19,6 +19,7 @@ final class ExpectationRulesTest {
         expectSchedule: "0 13-17 * * 1-5"                           | PT19H | ''
         expectSchedule: "0 13-17 * * 1-5", expectEvery: 1h          | PT19H | ''
         expectSchedule: "0 13-17 * * 1-5"                           | PT20H | overdue price
+        expectSchedule: "0 13-17 * * 1-5", command: []              | PT20H | overdue price
         expectSchedule: "0 13-17 * * 1-5", scheduleZone: Asia/Tokyo | PT19H | overdue price
         """)
     void officeHoursJobIsOverdueOnlyAfterOneOfItsTimes(String settings, Duration lastStart, String problems)

@@ -2,18 +2,23 @@ package io.github.indexercoordinator.monitor.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.AtMostOnce;
+import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
+import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class JobPolicyRulesTest {
@@ -31,6 +36,31 @@ final class JobPolicyRulesTest {
     void jobNeedsOneOfItsNodes() throws Exception {
         assertThat(new SnapshotBuilder("nodes: [db1]").problems()).isEqualTo("no-nodes price");
         assertThat(new SnapshotBuilder("nodes: [db1, 'web?']").problems()).isEmpty();
+    }
+
+    @Test
+    void jobWithoutACommandNeedsAHandlerOnlyForAutomaticRuns() throws Exception {
+        assertThat(new SnapshotBuilder("command: []").problems()).isEmpty();
+        SnapshotBuilder fleet = new SnapshotBuilder("command: [], retries: [1m]");
+        assertThat(fleet.problems()).isEqualTo("no-nodes price");
+
+        fleet.node("web2", Duration.ZERO, fleet.configuration, JsonObject.of("handlers", JsonArray.of("price")));
+        assertThat(fleet.problems()).isEmpty();
+    }
+
+    @Test
+    void handlersThatDoNotFitIntoAHeartbeatStillCount() throws Exception {
+        JsonArray handlers = new JsonArray(
+                        IntStream.range(0, 2_000).mapToObj(i -> "job" + i).toList())
+                .copy()
+                .add("price");
+        JsonObject heartbeat = NodeReport.fromJson(new JsonFields(JsonObject.of("handlers", handlers)))
+                .toJson();
+        SnapshotBuilder fleet = new SnapshotBuilder("command: [], retries: [1m]");
+        fleet.node("web2", Duration.ZERO, fleet.configuration, heartbeat);
+
+        assertThat(heartbeat.toBuffer().length()).isLessThan(Limits.RECORD_BYTES);
+        assertThat(fleet.problems()).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.SkipReason;
@@ -39,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** One node process. It connects the production classes as the real node's verticles do. */
 final class Node {
@@ -83,7 +85,13 @@ final class Node {
         resources = resources();
         schedules = new SchedulePoller(live, this::trigger, host.wallClock().instant());
         followUps = new FollowUpLoop(
-                host.name, ledgers, polls, this::trigger, host, host.wallClock(), Duration.ofSeconds(15));
+                NodeProfile.withoutHandlers(host.name),
+                ledgers,
+                polls,
+                this::trigger,
+                host,
+                host.wallClock(),
+                Duration.ofSeconds(15));
         monitor = monitor(polls, ledgers, records);
         notifier = new RecordingNotifier(
                 records, host.name, host.wallClock(), message -> history.problems.sent(host, message));
@@ -113,13 +121,15 @@ final class Node {
                         live,
                         JobPeers.none().liveNodes(),
                         () -> history.liveNodes().stream()
-                                .map(node -> node.host.name)
+                                .map(node -> NodeProfile.withoutHandlers(node.host.name))
                                 .toList(),
                         this::nodesWithAllStores));
     }
 
-    private List<String> nodesWithAllStores() {
-        return monitor.nodesWithAllStores();
+    private List<NodeProfile> nodesWithAllStores() {
+        return monitor.nodesWithAllStores().stream()
+                .map(NodeProfile::withoutHandlers)
+                .toList();
     }
 
     private PollerBridge monitor(LockOperations locks, LedgerCache ledgers, SharedRecords records) {
@@ -137,7 +147,8 @@ final class Node {
                 new LocalProblems(live.redactor()),
                 role -> role,
                 job -> Future.succeededFuture(""),
-                List::of);
+                List::of,
+                Set::of);
         return new PollerBridge(live, sources, local, host.clock());
     }
 

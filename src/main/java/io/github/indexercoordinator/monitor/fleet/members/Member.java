@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.monitor.fleet.members;
 
+import io.github.indexercoordinator.config.NodeProfile;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node of the fleet. Texts that are unknown are empty.
@@ -22,6 +24,11 @@ public record Member(
     /** Whether the node runs version 0.1. */
     public boolean legacy() {
         return report.isEmpty();
+    }
+
+    /** Which jobs it may run. */
+    public NodeProfile profile() {
+        return new NodeProfile(name, report.map(NodeReport::handlers).orElse(Set.of()));
     }
 
     /** Whether it is known to use a database other than the given one. */

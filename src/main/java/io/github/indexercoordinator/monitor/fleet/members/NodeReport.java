@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.fleet.members;
 
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param missed by job, when it last dropped a trigger during a store outage
  * @param startFaults by job, why its command cannot start here; an empty text means that the fault was repaired
  * @param removedJobs the jobs that a reload has removed here, and that may still be running on any node
+ * @param handlers the jobs whose Java handler it can call
  */
 public record NodeReport(
         String instance,
@@ -37,11 +39,15 @@ public record NodeReport(
         Set<String> unknownKinds,
         Map<String, Instant> missed,
         Map<String, String> startFaults,
-        List<RemovedJob> removedJobs) {
+        List<RemovedJob> removedJobs,
+        Set<String> handlers) {
 
     // Together these keep a heartbeat within the size limit of a record.
     private static final int MAX_PROBLEM_BYTES = 7_000;
     private static final int MAX_LIST_BYTES = 2_000;
+
+    /** Taken from the space for problems. */
+    private static final int MAX_HANDLER_BYTES = 4_000;
 
     /** Whether the node reports every lock store as up. An outage counts even before it is confirmed. */
     public boolean reachesAllStores() {
@@ -56,7 +62,10 @@ public record NodeReport(
     }
 
     public JsonObject toJson() {
-        JsonArray fitting = fitting(problems.stream().map(Problem::toJson), MAX_PROBLEM_BYTES);
+        JsonArray handled = handlersJson();
+        JsonArray fitting = fitting(
+                problems.stream().map(Problem::toJson),
+                MAX_PROBLEM_BYTES - handled.toBuffer().length());
         Set<String> unknown = new TreeSet<>(unknownKinds);
         problems.stream().skip(fitting.size()).forEach(omitted -> unknown.add(omitted.kind()));
         return new JsonObject()
@@ -67,9 +76,16 @@ public record NodeReport(
                 .put("problems", fitting)
                 .put("kinds", new JsonArray(List.copyOf(kinds)))
                 .put("unknownKinds", new JsonArray(List.copyOf(unknown)))
+                .put("handlers", handled)
                 .put("missed", byJob(missed, "at"))
                 .put("startFaults", byJob(startFaults, "fault"))
                 .put("removedJobs", fitting(removedJobs.stream().map(RemovedJob::toJson), MAX_LIST_BYTES));
+    }
+
+    /** A shortened list would make other nodes skip the triggers of the omitted jobs. */
+    private JsonArray handlersJson() {
+        JsonArray all = new JsonArray(handlers.stream().sorted().toList());
+        return all.toBuffer().length() <= MAX_HANDLER_BYTES ? all : new JsonArray(List.copyOf(NodeProfile.ANY_HANDLER));
     }
 
     private static JsonArray byJob(Map<String, ?> values, String field) {
@@ -126,6 +142,7 @@ public record NodeReport(
                 Set.copyOf(fields.list("unknownKinds", String.class)),
                 missed,
                 startFaults,
-                fields.objects("removedJobs").stream().map(RemovedJob::fromJson).toList());
+                fields.objects("removedJobs").stream().map(RemovedJob::fromJson).toList(),
+                Set.copyOf(fields.list("handlers", String.class)));
     }
 }

@@ -52,7 +52,7 @@ public record Blockers(FleetSnapshot fleet) {
                         .lock()
                         .currentRun()
                         .filter(run -> run.kind() == RunKind.JOB
-                                && job.settings().policy().nodes().matches(run.node()))
+                                && fleet.profileOf(run.node()).mayRun(job.settings()))
                         .map(run -> other.name() + " on " + run.node())
                         .stream())
                 .toList();

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.fleet.snapshot;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.monitor.fleet.Silence;
@@ -96,9 +97,8 @@ public record FleetSnapshot(
         if (!configuration.requiresMysqlLease(job.id())) {
             return false;
         }
-        List<Member> eligible = liveNodes().stream()
-                .filter(node -> job.policy().nodes().matches(node.name()))
-                .toList();
+        List<Member> eligible =
+                liveNodes().stream().filter(node -> node.profile().mayRun(job)).toList();
         List<Member> candidates = eligible.isEmpty() ? liveNodes() : eligible;
         return candidates.isEmpty() ? lacksMysql() : candidates.stream().allMatch(this::lacksMysql);
     }
@@ -130,7 +130,7 @@ public record FleetSnapshot(
                 .filter(job -> job.isCurrent() && job.lock().ledger().hasQueuedTrigger())
                 .filter(job -> job.lock().holder().isEmpty()
                         && job.lock().remainingPause().isEmpty())
-                .filter(job -> job.settings().policy().nodes().matches(configuration.node()))
+                .filter(job -> profileOf(configuration.node()).mayRun(job.settings()))
                 .map(JobStatus::name)
                 .toList();
     }
@@ -166,6 +166,15 @@ public record FleetSnapshot(
     /** The live nodes; none if the membership is unknown. */
     public List<Member> liveNodes() {
         return nodes.map(Membership::live).orElse(List.of());
+    }
+
+    /** Which jobs a node may run. Its handlers are known only while it is live. */
+    public NodeProfile profileOf(String node) {
+        return liveNodes().stream()
+                .filter(member -> member.name().equals(node))
+                .map(Member::profile)
+                .findFirst()
+                .orElseGet(() -> NodeProfile.unknown(node));
     }
 
     /** The names of the live nodes whose heartbeat reports no lock store as down. */

@@ -1,0 +1,104 @@
+package io.github.indexercoordinator;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedCommand;
+import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.HandlerHost;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** Calls the handler of a job that has no command, and passes all other jobs to the launcher for commands. */
+final class HandlerLauncher implements HandlerHost {
+    private final Vertx vertx;
+    private final Map<String, JobHandler> handlers;
+    private final CommandLauncher commands;
+    private final BootClock clock;
+    private final Map<String, HandlerRun> running = new ConcurrentHashMap<>();
+
+    HandlerLauncher(Vertx vertx, Map<String, JobHandler> handlers, CommandLauncher commands, BootClock clock) {
+        this.vertx = vertx;
+        this.handlers = Map.copyOf(handlers);
+        this.commands = commands;
+        this.clock = clock;
+    }
+
+    @Override
+    public Set<String> jobs() {
+        return handlers.keySet();
+    }
+
+    @Override
+    public Set<String> availableJobs() {
+        Set<String> available = new HashSet<>(jobs());
+        running.forEach((job, run) -> {
+            if (run.ended().failed()) {
+                available.remove(job);
+            }
+        });
+        return available;
+    }
+
+    @Override
+    public boolean isRunning(String job) {
+        return running.containsKey(job);
+    }
+
+    @Override
+    public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output)
+            throws CommandStartException {
+        if (!command.command().isEmpty()) {
+            return commands.launch(command, first, output);
+        }
+        HandlerRun run = new HandlerRun(command, first, output, clock);
+        String job = run.job();
+        JobHandler handler = requireNonNull(handlers.get(job));
+        if (!run.holdsLease()) {
+            throw CommandStartException.mishap(
+                    "run " + run.runId() + " was not started: its lease was about to expire");
+        }
+        // Without this context, the handler's callbacks would run on the event loops that carry the heartbeats.
+        ContextInternal callbacks = ((VertxInternal) vertx)
+                .contextBuilder()
+                .withThreadingModel(ThreadingModel.WORKER)
+                .withClassLoader(handler.getClass().getClassLoader())
+                .build();
+        running.put(job, run);
+        try {
+            run.onNewThread(() -> callbacks.dispatch(() -> call(handler, run).onComplete(result -> {
+                running.remove(job);
+                run.completed(result);
+            })));
+        } catch (OutOfMemoryError noThread) {
+            running.remove(job);
+            throw noThread;
+        }
+        return run;
+    }
+
+    private static Future<?> call(JobHandler handler, JobContext context) {
+        try {
+            return requireNonNull(handler.run(context), "the handler returned null instead of a Future");
+        } catch (Throwable thrown) { // Future.await also throws checked exceptions.
+            return Future.failedFuture(thrown);
+        }
+    }
+
+    @Override
+    public List<String> recipe(GuardedCommand command) {
+        return commands.recipe(command);
+    }
+}

@@ -1,0 +1,170 @@
+package io.github.indexercoordinator;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedCommand;
+import io.github.indexercoordinator.guard.HandlerProcess;
+import io.github.indexercoordinator.guard.OutputLines;
+import io.github.indexercoordinator.guard.UnprovenEndException;
+import io.github.indexercoordinator.indexer.CommandEnvironment;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call of a handler: a process to the node, and a context to the handler. The node's calls come from a thread that
+ * renews leases, so none of them runs or waits for the handler's code. Thread-safe.
+ */
+final class HandlerRun implements HandlerProcess, JobContext {
+    private static final Logger LOG = LoggerFactory.getLogger(HandlerRun.class);
+
+    private final GuardedCommand command;
+    private final BootClock clock;
+    private final OutputLines output;
+    private final Promise<Void> stopRequested = Promise.promise();
+    private final Promise<Ending> ended = Promise.promise();
+    private final AtomicBoolean stopping = new AtomicBoolean();
+    private final AtomicBoolean lost = new AtomicBoolean();
+
+    /** Set by the first of completion and abandonment. */
+    private final AtomicBoolean over = new AtomicBoolean();
+
+    private volatile GuardTerm term;
+
+    HandlerRun(GuardedCommand command, GuardTerm first, Consumer<String> output, BootClock clock) {
+        this.command = command;
+        this.term = first;
+        this.output = new OutputLines(output);
+        this.clock = clock;
+    }
+
+    @Override
+    public String job() {
+        return variable(CommandEnvironment.JOB);
+    }
+
+    @Override
+    public String runId() {
+        return command.runId();
+    }
+
+    @Override
+    public long fencingToken() {
+        return Long.parseLong(variable(CommandEnvironment.FENCE));
+    }
+
+    @Override
+    public int attempt() {
+        return Integer.parseInt(variable(CommandEnvironment.ATTEMPT));
+    }
+
+    private String variable(String name) {
+        return requireNonNull(command.environment().get(name));
+    }
+
+    @Override
+    public void log(String line) {
+        synchronized (output) {
+            if (!over.get()) {
+                output.print(line);
+            }
+        }
+    }
+
+    @Override
+    public Future<Void> stopRequested() {
+        return stopRequested.future();
+    }
+
+    @Override
+    public boolean holdsLease() {
+        if (!over.get() && clock.now().compareTo(term.stopAt()) >= 0) {
+            leaseLost();
+        }
+        return !lost.get() && !over.get();
+    }
+
+    @Override
+    public void extend(GuardTerm next) {
+        term = next;
+    }
+
+    @Override
+    public void stop() {
+        if (!over.get() && !stopping.getAndSet(true)) {
+            onNewThread(stopRequested::complete);
+        }
+    }
+
+    /** Only {@code exec} forwards signals, and it never runs a handler. */
+    @Override
+    public void signal(String name) {
+        stop();
+    }
+
+    @Override
+    public void leaseLost() {
+        if (!lost.getAndSet(true)) {
+            stop();
+            abandonAfterGrace();
+        }
+    }
+
+    @Override
+    public void abandonAfterGrace() {
+        CompletableFuture.delayedExecutor(command.killGrace().toMillis(), TimeUnit.MILLISECONDS, this::onNewThread)
+                .execute(() -> {
+                    if (!over.getAndSet(true)) {
+                        ended.fail(new UnprovenEndException("its future did not complete within killGrace"));
+                    }
+                });
+    }
+
+    @Override
+    public Future<Ending> ended() {
+        return ended.future();
+    }
+
+    /** Takes the result of the handler's future. */
+    void completed(AsyncResult<?> result) {
+        // A handler that returns early because it has lost its lease has not done its work.
+        boolean byItself = holdsLease() && !stopping.get();
+        try {
+            if (result.failed()) {
+                log(stackTrace(result.cause()));
+            }
+        } finally {
+            if (over.getAndSet(true)) {
+                LOG.atWarn()
+                        .addKeyValue("indexer", job())
+                        .addKeyValue("run", runId())
+                        .log("the handler of an abandoned run has completed; this node can run the job again");
+            } else {
+                ended.complete(new Ending(result.succeeded() ? 0 : 1, byItself));
+            }
+        }
+    }
+
+    private static String stackTrace(Throwable failure) {
+        StringWriter text = new StringWriter();
+        failure.printStackTrace(new PrintWriter(text));
+        return text.toString();
+    }
+
+    /** Uses a daemon thread, so that a handler that never returns does not keep the JVM alive. */
+    void onNewThread(Runnable task) {
+        Thread thread = new Thread(task, "handler-" + job());
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

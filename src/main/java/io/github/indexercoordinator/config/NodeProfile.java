@@ -1,0 +1,67 @@
+package io.github.indexercoordinator.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What decides whether a node may run a job: its name, for the job's {@code nodes} setting, and its Java handlers.
+ *
+ * @param handlers the jobs for which the node has a handler
+ */
+public record NodeProfile(String name, Set<String> handlers) {
+    /** Stands for handlers that are not known. Such a node may have any. */
+    public static final Set<String> ANY_HANDLER = Set.of("*");
+
+    /** Explains why a trigger was skipped by every node. */
+    public static final String NO_ELIGIBLE_NODE = "none of the nodes that may run this job is up"
+            + " (see its nodes setting; with command: [], it needs exec or a node with its Java handler)";
+
+    public NodeProfile {
+        handlers = Set.copyOf(handlers);
+    }
+
+    public static NodeProfile withoutHandlers(String name) {
+        return new NodeProfile(name, Set.of());
+    }
+
+    /** A node of which only the name is known. */
+    public static NodeProfile unknown(String name) {
+        return new NodeProfile(name, ANY_HANDLER);
+    }
+
+    /** Whether this node may start the job's runs, including its takeovers and follow-ups. */
+    public boolean mayRun(IndexerSettings job) {
+        return job.policy().nodes().matches(name)
+                && (job.hasCommand() || handlers.contains(job.id()) || handlers.equals(ANY_HANDLER));
+    }
+
+    /** Whether {@link #mayRun} is true for every node. */
+    public static boolean mayAllRun(IndexerSettings job) {
+        return job.hasCommand() && !job.policy().nodes().isRestricted();
+    }
+
+    /** The configuration's warnings, except for those that this node's handlers resolve. */
+    public List<String> warningsOf(Configuration configuration) {
+        return configuration.warnings().stream()
+                .filter(warning ->
+                        handlers.stream().map(JobWarnings::missingHandler).noneMatch(warning::contains))
+                .toList();
+    }
+
+    /** One message for each handler that this configuration never calls. */
+    public List<String> unusedHandlers(Configuration configuration) {
+        List<String> messages = new ArrayList<>();
+        for (String id : new TreeSet<>(handlers)) {
+            IndexerSettings job = configuration.indexers().get(id);
+            String subject = configuration.file() + ": the job " + Types.quote(id) + " has a handler, but ";
+            if (job == null) {
+                messages.add(subject + "is not configured; add it with command: [], or remove the handler");
+            } else if (job.hasCommand()) {
+                messages.add(subject + "also a command; set command: [], or remove the handler");
+            }
+        }
+        return messages;
+    }
+}

@@ -1,0 +1,26 @@
+package io.github.indexercoordinator.guard;
+
+import io.github.indexercoordinator.config.NodeProfile;
+import java.util.Set;
+
+/** A launcher that runs a job without a command as Java code, in a {@link HandlerProcess}. Thread-safe. */
+public interface HandlerHost extends CommandLauncher {
+    /** The jobs that have a handler. The set never changes. */
+    Set<String> jobs();
+
+    /** The {@link #jobs}, except for those whose handler is still running although its run was abandoned. */
+    Set<String> availableJobs();
+
+    /** Whether the job's handler has been called and has not completed, even if its run was abandoned. */
+    boolean isRunning(String job);
+
+    /** The handlers that a node with this launcher reports to the fleet. */
+    static Set<String> availableIn(CommandLauncher launcher) {
+        return launcher instanceof HandlerHost host ? host.availableJobs() : Set.of();
+    }
+
+    /** Which jobs a node with this launcher may run. */
+    static NodeProfile profile(String node, CommandLauncher launcher) {
+        return new NodeProfile(node, launcher instanceof HandlerHost host ? host.jobs() : Set.of());
+    }
+}

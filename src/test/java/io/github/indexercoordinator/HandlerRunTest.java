@@ -1,0 +1,55 @@
+package io.github.indexercoordinator;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedCommand;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The lease as a handler sees it, when nothing but the clock reports its end. */
+final class HandlerRunTest {
+    private Duration now = Duration.ZERO;
+    private final HandlerRun run = new HandlerRun(
+            new GuardedCommand(
+                    "run",
+                    List.of(),
+                    Optional.empty(),
+                    Map.of("INDEXER_ID", "report"),
+                    Duration.ofHours(1),
+                    GuardedCommand.Streams.CAPTURED),
+            until(10),
+            line -> {},
+            () -> now);
+
+    @Test
+    void leaseEndsByTheClockAndALateRenewalDoesNotRestoreIt() {
+        run.extend(until(20));
+        now = Duration.ofSeconds(19);
+        assertThat(run.holdsLease()).isTrue();
+
+        now = Duration.ofSeconds(20);
+        assertThat(run.holdsLease()).isFalse();
+        answer(run.stopRequested());
+        run.extend(until(30));
+        assertThat(run.holdsLease()).isFalse();
+    }
+
+    @Test
+    void completionAfterTheLeaseIsNoResult() {
+        now = Duration.ofSeconds(10);
+
+        run.completed(Future.succeededFuture());
+
+        assertThat(answer(run.ended()).byItself()).isFalse();
+    }
+
+    private static GuardTerm until(int seconds) {
+        return new GuardTerm(Duration.ofSeconds(seconds), Duration.ofSeconds(seconds + 5L));
+    }
+}
