@@ -208,6 +208,11 @@
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
+      <artifactId>vertx-hazelcast</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
       <artifactId>vertx-json-schema</artifactId>
       <scope>test</scope>
     </dependency>
@@ -430,6 +435,7 @@
         <version>3.8.1</version>
         <configuration>
           <outputFile>${project.build.directory}/test.classpath</outputFile>
+          <outputProperty>test.classpath</outputProperty>
         </configuration>
         <executions>
           <execution>
@@ -454,6 +460,33 @@
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/mariadb-10.2</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>old-vertx</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>pre-integration-test</phase>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-core</artifactId>
+                  <version>5.0.7</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-mysql-client</artifactId>
+                  <version>5.0.7</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-redis-client</artifactId>
+                  <version>5.0.7</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/vertx-5.0</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -507,8 +540,106 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.11.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <phase>install</phase>
+            <configuration>
+              <!-- Reads the other types as classes. Their sources would add the package comments, which are about internals. -->
+              <additionalOptions>-sourcepath '${project.build.outputDirectory}' -classpath '${project.build.outputDirectory}${path.separator}${test.classpath}'</additionalOptions>
+              <bottom>Apache License 2.0</bottom>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <doclint>all</doclint>
+              <!-- The supported types in docs/embedding.md. JavaApiIT compares the two lists. -->
+              <sourceFileIncludes>
+                <include>**/indexercoordinator/CoordinatorVerticle.java</include>
+                <include>**/indexercoordinator/HostResources.java</include>
+                <include>**/indexercoordinator/indexer/CommandLauncher.java</include>
+                <include>**/indexercoordinator/indexer/CommandStartException.java</include>
+                <include>**/indexercoordinator/indexer/GuardLauncher.java</include>
+                <include>**/indexercoordinator/indexer/GuardTools.java</include>
+                <include>**/indexercoordinator/indexer/SystemBootClock.java</include>
+                <include>**/indexercoordinator/lock/BootClock.java</include>
+                <include>**/indexercoordinator/EmbeddedNode.java</include>
+                <include>**/indexercoordinator/JobContext.java</include>
+                <include>**/indexercoordinator/JobHandler.java</include>
+                <include>**/indexercoordinator/config/Configuration.java</include>
+                <include>**/indexercoordinator/config/ConfigurationException.java</include>
+                <include>**/indexercoordinator/config/ConfigurationLoader.java</include>
+                <include>**/indexercoordinator/config/ConfigurationSource.java</include>
+                <include>**/indexercoordinator/config/CronExpression.java</include>
+                <include>**/indexercoordinator/config/EffectiveSettings.java</include>
+                <include>**/indexercoordinator/config/IndexerSettings.java</include>
+                <include>**/indexercoordinator/config/Installation.java</include>
+                <include>**/indexercoordinator/config/InstallationException.java</include>
+                <include>**/indexercoordinator/config/Installations.java</include>
+                <include>**/indexercoordinator/config/JobPolicy.java</include>
+                <include>**/indexercoordinator/config/LiveConfiguration.java</include>
+                <include>**/indexercoordinator/config/LockKeys.java</include>
+                <include>**/indexercoordinator/config/MysqlSettings.java</include>
+                <include>**/indexercoordinator/config/NodeSelector.java</include>
+                <include>**/indexercoordinator/config/NotifySettings.java</include>
+                <include>**/indexercoordinator/config/OnInterrupt.java</include>
+                <include>**/indexercoordinator/config/Purpose.java</include>
+                <include>**/indexercoordinator/config/RedisSettings.java</include>
+                <include>**/indexercoordinator/config/ReloadStatus.java</include>
+                <include>**/indexercoordinator/config/Schedule.java</include>
+                <include>**/indexercoordinator/config/Secret.java</include>
+                <include>**/indexercoordinator/config/TlsSettings.java</include>
+                <include>**/indexercoordinator/config/WhenBusy.java</include>
+                <include>**/indexercoordinator/guard/CommandLauncher.java</include>
+                <include>**/indexercoordinator/guard/CommandStartException.java</include>
+                <include>**/indexercoordinator/guard/GuardLauncher.java</include>
+                <include>**/indexercoordinator/guard/GuardTerm.java</include>
+                <include>**/indexercoordinator/guard/GuardTools.java</include>
+                <include>**/indexercoordinator/guard/GuardedCommand.java</include>
+                <include>**/indexercoordinator/guard/GuardedProcess.java</include>
+                <include>**/indexercoordinator/guard/TcpConnection.java</include>
+                <include>**/indexercoordinator/magento/MagentoInstallations.java</include>
+                <include>**/indexercoordinator/node/HostResources.java</include>
+                <include>**/indexercoordinator/node/NodeVerticle.java</include>
+                <include>**/indexercoordinator/time/BootClock.java</include>
+                <include>**/indexercoordinator/time/SystemBootClock.java</include>
+              </sourceFileIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.3.1</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <phase>install</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.1.3</version>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <!-- Unlike the default execution, this one follows the two plugins above, which verify must not run. -->
+            <id>with-sources-and-javadoc</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
+            <phase>install</phase>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

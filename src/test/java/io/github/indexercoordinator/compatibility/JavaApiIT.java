@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.compatibility;
 
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import japicmp.cmp.JApiCmpArchive;
@@ -11,11 +12,13 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,13 +30,16 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the types that docs/embedding.md declares as the Java API. */
 final class JavaApiIT {
     private static final String ROOT = "io.github.indexercoordinator.";
     private static final Pattern CODE = Pattern.compile("`([\\w.]+)`");
+    private static final Pattern JAVADOC_INCLUDE = Pattern.compile("<include>\\*\\*/(indexercoordinator/.*)</include>");
     private static final Pattern TOP_LEVEL_TYPE = Pattern.compile(Pattern.quote(ROOT) + "([a-z]+\\.)*[A-Z]\\w*");
 
     @Test
@@ -48,6 +54,36 @@ final class JavaApiIT {
             }
         }
         assertThat(named).contains(ROOT + "config.Configuration").isSubsetOf(listedTypes());
+    }
+
+    @Test
+    void javadocCoversTheSupportedTypesAndPassesDoclint(@TempDir Path output) throws Exception {
+        List<String> files = listedTypes().stream()
+                .filter(not(opaqueTypes()::contains))
+                .map(type -> type.replace('.', '/') + ".java")
+                .toList();
+        assertThat(JAVADOC_INCLUDE.matcher(Files.readString(Path.of("pom.xml"))).results())
+                .map(include -> "io/github/" + include.group(1))
+                .containsExactlyInAnyOrderElementsOf(files);
+
+        List<String> arguments = new ArrayList<>(List.of(
+                "-quiet",
+                "-Xdoclint:all",
+                "-Werror",
+                "-encoding",
+                "UTF-8",
+                "-d",
+                output.toString(),
+                "-cp",
+                System.getProperty("java.class.path")));
+        files.stream()
+                .flatMap(file -> Stream.of("src/main/java/" + file, "src/compat/java/" + file))
+                .filter(file -> Files.exists(Path.of(file)))
+                .forEach(arguments::add);
+        ByteArrayOutputStream messages = new ByteArrayOutputStream();
+        int exitCode = ToolProvider.getSystemDocumentationTool()
+                .run(null, messages, messages, arguments.toArray(String[]::new));
+        assertThat(exitCode).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
     @Tag("slow")
