@@ -23,6 +23,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockTerms;
+import io.github.indexercoordinator.lock.PartialRuns;
 import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.lock.RaceOutcome;
 import io.github.indexercoordinator.lock.Reservation;
@@ -280,7 +281,7 @@ public final class JobWorker {
                         grant.run(), resources.stores().names(grant.leaseEnds().keySet()));
         resources.publisher().publish(lockWon, grant.lockWonPublished());
         Run started = new Run(
-                new RunStart(id, grant.run(), grant.previousRun()),
+                new RunStart(id, grant.run(), grant.previousRun(), PartialRuns.rebuildsOnlyInvalid(grant)),
                 grant,
                 setup.terms(),
                 memory,

@@ -6,8 +6,9 @@ import io.github.indexercoordinator.lock.LastRun;
  * A run that begins.
  *
  * @param before the last run before it
+ * @param onlyInvalid whether it rebuilds the invalid Magento indexes of its group, instead of the job's own
  */
-public record RunStart(String indexer, LastRun run, LastRun before) {
+public record RunStart(String indexer, LastRun run, LastRun before, boolean onlyInvalid) {
     /** The run's id, {@code 0123456789abcdef}. */
     public String id() {
         return run.id();

@@ -107,6 +107,9 @@ public final class Decision {
         Map<String, Long> ids = new LinkedHashMap<>();
         Ledger.Request newest = ledger.nextTrigger();
         Optional<Ledger.Request> unsettled = Optional.empty();
+        // The trigger of a run in progress stays in nextTrigger, and counts only if that run must be repeated.
+        Optional<Ledger.Request> whole = Optional.of(ledger.nextTrigger())
+                .filter(stored -> (pending || (unfinished(ledger) && !running)) && PartialRuns.isWhole(ledger, stored));
         for (TriggerRequest trigger : triggers) {
             long want = isTakenByExec(ledger, trigger) ? 0 : want(ledger, trigger, running, locks, terms);
             // A retry keeps the id of the failed run's trigger, and is not a duplicate of it.
@@ -119,9 +122,17 @@ public final class Decision {
             }
             newest = want > need && !pending ? trigger.request(locks.clockMicros()) : newest;
             unsettled = want > ledger.settledFence() ? Optional.of(trigger.request(locks.clockMicros())) : unsettled;
+            if (want > (running ? ledger.fence() : ledger.settledFence())
+                    && PartialRuns.isWhole(ledger, trigger.request(locks.clockMicros()))) {
+                whole = Optional.of(trigger.request(locks.clockMicros()));
+            }
             newRequest |= want > ledger.wantedFence() && trigger.followUp().isEmpty(); // A follow-up is sent again.
             need = Math.max(need, want);
             wants.add(want);
+        }
+        newest = PartialRuns.orWhole(ledger, newest, whole);
+        if (unsettled.isPresent()) {
+            unsettled = Optional.of(PartialRuns.orWhole(ledger, unsettled.get(), whole));
         }
         Ledger informed = TriggerIds.add(acceptFollowUps(ledger, triggers), ids, locks.clockMicros());
         Kind kind = kind(informed, need, running, locks, token);

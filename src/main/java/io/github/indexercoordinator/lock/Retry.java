@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param dueAtMicros since 1970, by the stores' clock
  * @param failingSinceMillis identifies the series of consecutive failures
  * @param retriedFailures how many failures of that series were not final
+ * @param onlyInvalid whether the failed run rebuilt only invalid Magento indexes
  */
 public record Retry(
         long fence,
@@ -25,7 +26,8 @@ public record Retry(
         int number,
         long dueAtMicros,
         long failingSinceMillis,
-        int retriedFailures) {
+        int retriedFailures,
+        boolean onlyInvalid) {
     private static final LedgerField<Retry> FIELD = new LedgerField<>("retry", Retry::toJson, Retry::fromJson);
 
     /**
@@ -53,7 +55,8 @@ public record Retry(
                 used + 1,
                 nowMicros + delays.get(used).toMillis() * 1000,
                 info.failures().sinceMillis(),
-                countRetried(ledger) + (replaced ? 0 : 1)));
+                countRetried(ledger) + (replaced ? 0 : 1),
+                PartialRuns.rebuildsOnlyInvalid(ledger, info.origin())));
     }
 
     /** The retry of the last completed run, whether it is delayed, queued or running. Empty if the outcome is final. */
@@ -92,7 +95,7 @@ public record Retry(
     }
 
     private JsonObject toJson() {
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("failed", fence)
                 .put("node", node)
                 .put("trigger", triggerId)
@@ -101,6 +104,7 @@ public record Retry(
                 .put("dueAt", dueAtMicros)
                 .put("failingSince", failingSinceMillis)
                 .put("retried", retriedFailures);
+        return onlyInvalid ? json.put("onlyInvalid", true) : json;
     }
 
     private static Retry fromJson(JsonObject json) {
@@ -112,6 +116,7 @@ public record Retry(
                 json.getInteger("number"),
                 json.getLong("dueAt"),
                 json.getLong("failingSince"),
-                json.getInteger("retried"));
+                json.getInteger("retried"),
+                json.getBoolean("onlyInvalid", false));
     }
 }

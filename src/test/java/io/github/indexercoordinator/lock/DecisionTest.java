@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rule, line by line. */
 final class DecisionTest {
@@ -57,6 +59,29 @@ final class DecisionTest {
         Answer stored = Decision.decide(Ledger.NONE, List.of(ask("t")), locks.blocked(), QUEUE, "mine");
 
         assertEquals(NOW - SECOND, stored.ledger().wantedFence());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reindex-required", "changelog"})
+    void runThatAnswersSeveralTriggersDoesTheWholeWork(String source) {
+        TriggerRequest partial = new TriggerRequest(Optional.of("part"), source, ASKED);
+        TriggerRequest earlier = new TriggerRequest(Optional.of("part"), source, ASKED.minusSeconds(1));
+        Ledger queuedPartial = decide(Ledger.NONE, false, true, QUEUE, earlier).ledger();
+        Ledger queuedWhole = decide(Ledger.NONE, false, true, QUEUE, ask("t")).ledger();
+        Ledger queuedBoth = decide(queuedPartial, false, true, QUEUE, ask("t")).ledger();
+
+        assertThat(List.of(
+                        decide(queuedBoth, false, false, QUEUE),
+                        decide(queuedWhole, false, false, QUEUE, partial),
+                        decide(Ledger.NONE, false, false, QUEUE, ask("t"), partial)))
+                .extracting(answer -> answer.ledger().last().info().source())
+                .containsOnly("test");
+        assertThat(decide(queuedPartial, false, false, QUEUE)
+                        .ledger()
+                        .last()
+                        .info()
+                        .source())
+                .isEqualTo(source);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.github.indexercoordinator.magento.plan;
 
 import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunStart;
@@ -71,7 +70,7 @@ public record MagentoPlans(
         possible.retainAll(sources.indexes());
         possible.addAll(always);
         return Optional.of(
-                run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED
+                run.onlyInvalid()
                         ? new RebuildTracker.Scope(possible, possible, run.repeats())
                         : new RebuildTracker.Scope(possible, always, /* resumes= */ false));
     }
@@ -79,7 +78,7 @@ public record MagentoPlans(
     private RunPlan reindex(
             RunStart run, IndexerSettings settings, ReindexCommand command, ShopJobs current, IndexerStates states) {
         Optional<List<String>> php = interpreter(settings, command, current);
-        boolean replacesCron = run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED;
+        boolean replacesCron = run.onlyInvalid();
         RunPlan plan = new ReindexPlan(
                 run,
                 command,

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.magento.plan;
 
-import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.indexer.RunStart;
@@ -90,8 +89,7 @@ final class ReindexPlan implements RunPlan {
         return states.of(all)
                 .compose(known -> {
                     before = known.orElse(Map.of());
-                    required = known.filter(states -> run.run().info().origin() == TriggerOrigin.REINDEX_REQUIRED)
-                            .map(ReindexPlan::invalid);
+                    required = known.filter(states -> run.onlyInvalid()).map(ReindexPlan::invalid);
                     // A reindex never marks a view as being worked on; cron does.
                     return command.telling() ? Future.succeededFuture(Map.of()) : states.ofViews(all);
                 })

@@ -62,7 +62,11 @@ final class ReindexPlanTest {
                 "",
                 0,
                 RunInfo.Failures.NONE);
-        return new RunStart("price", new LastRun(7, "web1:1:aaaa", 1, info), new LastRun(6, "web2:1:bbbb", 1, before));
+        return new RunStart(
+                "price",
+                new LastRun(7, "web1:1:aaaa", 1, info),
+                new LastRun(6, "web2:1:bbbb", 1, before),
+                info.origin() == TriggerOrigin.REINDEX_REQUIRED);
     }
 
     private ReindexPlan plan(List<String> words, RunInfo before) {
