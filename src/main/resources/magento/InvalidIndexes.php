@@ -20,14 +20,16 @@ final class InvalidIndexes
     {
         $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
         $failed = [];
-        foreach (array_intersect(array_keys($this->shop->indexers()), $ids) as $id) {
-            if (array_intersect($dependencies->getIndexerIdsToRunBefore($id), $failed)) {
+        $enabled = array_intersect(array_keys($this->shop->indexers()), $ids);
+        foreach ($enabled as $id) {
+            $sources = array_intersect($dependencies->getIndexerIdsToRunBefore($id), $enabled);
+            if (array_intersect($sources, $failed)) {
                 echo "$id: skipped, because an index that it reads could not be built\n";
                 $failed[] = $id;
                 continue;
             }
             try {
-                $this->rebuildIfInvalid($id);
+                $this->rebuildIfInvalid($id, $sources);
             } catch (Throwable $error) {
                 $this->shop->report($id, $error);
                 (new CachePurger($this->shop))->purge();
@@ -37,14 +39,15 @@ final class InvalidIndexes
         return !$failed;
     }
 
-    private function rebuildIfInvalid(string $id): void
+    /** @param array<string> $sources */
+    private function rebuildIfInvalid(string $id, array $sources): void
     {
         // Magento marks an index valid before it purges. After a crash in between, only a rebuild yields the tags.
         $unpurged = "unpurged_$id";
         if ($this->shop->database->flag($unpurged)) {
             $this->shop->invalidate($id);
         }
-        if (!$this->shop->indexer($id)->isInvalid()) {
+        if (!$this->shop->indexer($id)->isInvalid() || $this->defers($id, $sources)) {
             return;
         }
         $started = time();
@@ -63,5 +66,22 @@ final class InvalidIndexes
         } else {
             echo "$id: still {$indexer->getStatus()}; Magento skipped it, or it was invalidated during the build\n";
         }
+    }
+
+    /**
+     * An index waits for a source that was invalidated during this run. It waits only once, because the shop may
+     * invalidate that source during each of its rebuilds.
+     *
+     * @param array<string> $sources
+     */
+    private function defers(string $id, array $sources): bool
+    {
+        $invalid = array_filter($sources, fn (string $source): bool => $this->shop->indexer($source)->isInvalid());
+        $defers = $invalid && !$this->shop->database->flag("deferred_$id");
+        $this->shop->database->setFlag("deferred_$id", $defers ? ['since' => time()] : []);
+        if ($defers) {
+            printf("%s: left for the next run, because %s is invalid again\n", $id, reset($invalid));
+        }
+        return $defers;
     }
 }

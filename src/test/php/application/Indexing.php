@@ -105,7 +105,7 @@ final class Indexing
             }
             Storage::trace("rebuild $id");
             $this->cache->register(["all_$id"]);
-            $status = 'valid';
+            $status = Storage::setting("invalidated-$id") === '' ? 'valid' : 'invalid';
         } finally {
             $this->storage->query('ROLLBACK');
             $this->setStatus($id, $status);

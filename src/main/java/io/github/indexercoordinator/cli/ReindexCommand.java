@@ -54,7 +54,11 @@ final class ReindexCommand extends Subcommand implements Callable<Integer> {
         Optional<String> caller = Optional.ofNullable(root.host().environment().get("INDEXER_LOCK_OWNER"));
         try (StoreSession session = StoreSession.open(configuration, clock)) {
             ReindexPreflight preflight = new ReindexPreflight(session, configuration);
-            ReindexScope scope = preflight.check(jobs, caller.filter(token -> !noWait));
+            ReindexScope scope = preflight.check(
+                    jobs,
+                    caller.filter(token -> !noWait)
+                            .map(token -> new ReindexPreflight.Caller(
+                                    root.host().environment().getOrDefault("INDEXER_ID", ""), token)));
             ReindexProgress progress = new ReindexProgress(
                     this,
                     scope.all(),

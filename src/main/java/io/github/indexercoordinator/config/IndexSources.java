@@ -17,6 +17,7 @@ public final class IndexSources {
     public static final String PREFIX = "index:";
 
     private static final String REINDEX = "indexer:reindex";
+    private static final Pattern LAUNCHER = Pattern.compile("(.*/)?indexer-coordinator([^/]*\\.jar)?");
     private static final Pattern INDEX_CRON_GROUP = Pattern.compile("cron:run .*--group[= ]index( |$)");
 
     private final Collection<IndexerSettings> jobs;
@@ -85,11 +86,28 @@ public final class IndexSources {
         if (rebuilds.isEmpty()) {
             return Set.of();
         }
-        // The command may be a shell line.
-        List<String> words = List.of(String.join(" ", job.command()).split("[\\s;&|'\"]+", -1));
+        List<String> words = wordsOf(job);
         if (!words.contains(REINDEX)) {
             return new TreeSet<>(rebuilds.getOrDefault(job.id(), List.of()));
         }
+        return namedIn(words);
+    }
+
+    /** The same, and those that the job has the nodes rebuild with the {@code reindex} command. */
+    Set<String> causedBy(IndexerSettings job) {
+        List<String> words = wordsOf(job);
+        boolean callsReindex = words.contains("reindex")
+                && words.subList(0, words.indexOf("reindex")).stream().anyMatch(LAUNCHER.asMatchPredicate());
+        return callsReindex ? namedIn(words) : rebuiltBy(job);
+    }
+
+    /** The command may be a shell line. */
+    private static List<String> wordsOf(IndexerSettings job) {
+        return List.of(String.join(" ", job.command()).split("[\\s;&|'\"]+", -1));
+    }
+
+    /** The named indexes and their dependents, or all if none is named. */
+    private Set<String> namedIn(List<String> words) {
         Set<String> rebuilt = new TreeSet<>();
         words.forEach(word -> rebuilt.addAll(rebuilds.getOrDefault(word, List.of())));
         return rebuilt.isEmpty() ? indexes() : rebuilt;

@@ -31,7 +31,7 @@ record JobDependencies(Values values, Map<String, IndexerSettings> jobs, IndexSo
     /** Reports unknown jobs, unknown indexes and cycles. */
     void checkGraph() {
         Map<String, List<String>> rebuilders = new HashMap<>();
-        jobs.forEach((id, job) -> sources.rebuiltBy(job)
+        jobs.forEach((id, job) -> sources.causedBy(job)
                 .forEach(index -> rebuilders
                         .computeIfAbsent(index, first -> new ArrayList<>())
                         .add(id)));

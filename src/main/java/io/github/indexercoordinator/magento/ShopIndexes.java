@@ -36,12 +36,13 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModul
 
     @Override
     public Future<List<String>> withDependents(List<String> named) {
-        Set<String> withJob = Set.copyOf(names());
+
         return ShopReport.read(database).otherwise(Optional.empty()).map(report -> {
             // Modules also declare indexers that a setting has turned off. Magento never builds those.
-            Set<String> enabled = new TreeSet<>(withJob);
-            report.ifPresent(known ->
-                    known.indexers().stream().filter(ID.asMatchPredicate()).forEach(enabled::add));
+            Set<String> enabled = new TreeSet<>(named);
+            report.map(ShopReport::indexers).orElseGet(() -> Set.copyOf(names())).stream()
+                    .filter(ID.asMatchPredicate())
+                    .forEach(enabled::add);
             return (named.isEmpty() ? enabled : named)
                     .stream()
                             .flatMap(index -> builtWith(index).stream())

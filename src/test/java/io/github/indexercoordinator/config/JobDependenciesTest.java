@@ -95,6 +95,7 @@ class JobDependenciesTest {
     @ValueSource(
             strings = {
                 "  price: { after: ['index:search'] }",
+                "  loop: { command: [/usr/bin/indexer-coordinator, reindex, price], after: ['index:search'] }",
                 "  all: { command: [sh, -c, 'bin/magento indexer:reindex >log'], after: ['index:price'] }",
                 "  price: { after: [warm] }\n  warm: { command: [warm], after: ['index:search'] }"
             })

@@ -53,6 +53,7 @@ final class ReindexIT {
                   catalog_product_price: { group: catalog }
                   catalogrule_rule: { group: catalog }
                   customer_grid: {}
+                  nightly: { command: [sh, nightly] }
                 """.formatted(redis.uri()));
     }
 
@@ -75,6 +76,11 @@ final class ReindexIT {
         node.deploy();
         node.awaitReady();
         return node;
+    }
+
+    private void reconfigure(String from, String to) throws IOException {
+        Path file = shop.root().resolve("node.yaml");
+        Files.writeString(file, Files.readString(file).replace(from, to));
     }
 
     private CoordinatorProcess start(String arguments) throws IOException {
@@ -146,6 +152,51 @@ final class ReindexIT {
     }
 
     @Test
+    void retryStillChecksTheSearchWrites() throws Exception {
+        reconfigure("catalog_product_price: {", "catalog_product_price: { retries: [1s, 1s],");
+        startNode();
+        shop.set("search", "429 cluster_block_exception");
+
+        assertThat(run(1, "reindex " + PRICE)).contains("status 429");
+        assertThat(rebuilds()).containsExactly(PRICE);
+        assertThat(shop.database().state(SEARCH)).isNotEqualTo("valid");
+    }
+
+    @Test
+    void indexerThatMagentoHasTurnedOffIsLeftOut() throws Exception {
+        shop.database()
+                .tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": [\"" + GRID
+                        + "\"]}')");
+        startNode();
+
+        assertThat(run(0, "reindex")).contains("1 index rebuilt");
+    }
+
+    @Test
+    void jobThatTakesTheOnlyRunSlotIsRefused() throws Exception {
+        reconfigure("node: web1", "node: web1\nmaxRuns: 1");
+        Path owner = shop.root().resolve("owner");
+        Files.writeString(shop.root().resolve("nightly"), "echo $INDEXER_LOCK_OWNER > o; mv o owner; cat var/pipe");
+        assertThat(new ProcessBuilder("mkfifo", shop.root() + "/var/pipe")
+                        .start()
+                        .waitFor())
+                .isZero();
+        startNode().request("nightly", "night");
+        eventually("it runs", () -> Files.exists(owner));
+        environment.putAll(Map.of(
+                "INDEXER_ID",
+                "nightly",
+                "INDEXER_LOCK_OWNER",
+                Files.readString(owner).strip()));
+
+        try {
+            assertThat(run(75, "reindex " + GRID)).contains("maxRuns");
+        } finally {
+            Files.writeString(shop.root().resolve("var/pipe"), "");
+        }
+    }
+
+    @Test
     void cancelAndInterruptionExplainThatTheRebuildGoesOn() throws Exception {
         startNode();
         shop.set("fault-rebuild-" + SEARCH, "hold");
@@ -179,8 +230,7 @@ final class ReindexIT {
         shop.setStatus(SEARCH, "valid");
         run(0, "pause " + SEARCH);
         assertThat(run(75, "reindex " + PRICE)).contains("resume " + SEARCH);
-        Path file = shop.root().resolve("node.yaml");
-        Files.writeString(file, Files.readString(file).replace("indexCron: true", "indexCron: false"));
+        reconfigure("indexCron: true", "indexCron: false");
         assertThat(run(78, "reindex " + PRICE)).contains("magento.indexCron");
 
         assertThat(shop.database().state(PRICE)).isEqualTo("valid");

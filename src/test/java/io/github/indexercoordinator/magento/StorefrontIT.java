@@ -137,6 +137,19 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
+    void rebuildWaitsOnceForASourceThatWasInvalidatedMeanwhile() throws Exception {
+        shop.setStatus(PRICE, "invalid");
+        shop.setStatus(SEARCH, "invalid");
+        shop.set("invalidated-" + PRICE, "during each rebuild");
+
+        assertThat(run(0, PhpScript.REINDEX_INVALID, PRICE, SEARCH)).contains(SEARCH + ": left for the next run");
+        assertThat(shop.database().state(SEARCH)).isEqualTo("invalid");
+
+        run(0, PhpScript.REINDEX_INVALID, PRICE, SEARCH);
+        assertThat(shop.database().state(SEARCH)).isEqualTo("valid");
+    }
+
+    @Test
     void searchClientOfAnExtensionStaysInUse() throws Exception {
         scheduledRun();
         assertThat(report().getBoolean("searchChecked")).isTrue();

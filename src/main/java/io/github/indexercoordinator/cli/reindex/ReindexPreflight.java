@@ -1,14 +1,19 @@
 package io.github.indexercoordinator.cli.reindex;
 
+import static io.github.indexercoordinator.cli.reindex.ReindexScope.askShop;
+
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.poll.FleetReader;
@@ -22,13 +27,16 @@ import java.util.stream.Stream;
 /** Refuses a call of {@code reindex} that could not complete. It changes nothing. */
 public record ReindexPreflight(StoreSession session, Configuration configuration) {
 
+    /** The run or {@code exec} that would wait for the call. */
+    public record Caller(String job, String ownerToken) {}
+
     /**
      * Returns what the call rebuilds, or throws a {@link CommandFailure}.
      *
      * @param named job names; empty for all indexes
-     * @param caller the owner token of the run or {@code exec} that would wait for the call
+     *
      */
-    public ReindexScope check(List<String> named, Optional<String> caller) throws Exception {
+    public ReindexScope check(List<String> named, Optional<Caller> caller) throws Exception {
         Indexes shop = session.whatever(
                         servers -> Future.succeededFuture(servers.magento().indexes()))
                 .orElseThrow(() -> refusal(ExitCode.CONFIGURATION, "reindex needs Magento's database; set mysql.uri"));
@@ -36,7 +44,7 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
                 named.stream().filter(name -> !shop.names().contains(name)),
                 ExitCode.USAGE,
                 "not a Magento indexer: %s; start other jobs with trigger");
-        List<String> all = session.ask(servers -> shop.withDependents(named));
+        List<String> all = askShop(session, () -> shop.withDependents(named));
         if (all.isEmpty()) {
             throw refusal(ExitCode.CONFIGURATION, "no indexer has a job; set magento.discover: true");
         }
@@ -56,7 +64,8 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
                 servers -> new FleetReader(configuration, FleetSources.of(servers.stores())).read(scope.jobs()));
         checkJobs(scope, fleet);
         if (caller.isPresent()) {
-            checkCaller(scope, fleet, caller.get());
+            checkCaller(scope, fleet, caller.get().ownerToken());
+            checkRunSlots(scope, fleet, caller.get());
         }
         checkStates(scope);
         return scope;
@@ -96,15 +105,40 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
                         + " add --no-wait, or move this command outside");
     }
 
+    /** The caller's own run can take the only place in which a rebuild could run. */
+    private void checkRunSlots(ReindexScope scope, FleetSnapshot fleet, Caller caller) throws Exception {
+        boolean onlyHere = scope.jobsFor(scope.all()).stream()
+                .anyMatch(job -> fleet.liveNodes().stream()
+                        .map(Member::name)
+                        .filter(job.policy().nodes()::matches)
+                        .allMatch(configuration.node()::equals));
+        if (configuration.maxRuns() != 1
+                || !onlyHere
+                || !configuration.indexers().containsKey(caller.job())) {
+            return;
+        }
+        if (session.ask(servers -> servers.stores().operations().status(caller.job()))
+                .holder()
+                .filter(holder -> holder.ownerToken().equals(caller.ownerToken()))
+                .flatMap(Holder::run)
+                .filter(run -> run.kind() == RunKind.JOB)
+                .isPresent()) {
+            throw refusal(
+                    ExitCode.HELD,
+                    "the wait would never end, because " + caller.job() + " is the one run that maxRuns allows on "
+                            + configuration.node() + "; add --no-wait, or raise maxRuns");
+        }
+    }
+
     private void checkStates(ReindexScope scope) throws Exception {
-        Map<String, Status> states = session.ask(servers -> scope.shop().read(scope.all()));
+        Map<String, Status> states = askShop(session, () -> scope.shop().read(scope.all()));
         refuse(
                 scope.all().stream().filter(index -> states.get(index) == Status.SUSPENDED),
                 ExitCode.HELD,
                 "suspended in Magento: %1$s; run bin/magento indexer:set-status valid %1$s");
         // Once it is invalid, a node would rebuild the index while the other process still writes to it.
         refuse(
-                session.ask(servers -> scope.shop().rebuildingWithoutLock(scope.all())).stream(),
+                askShop(session, () -> scope.shop().rebuildingWithoutLock(scope.all())).stream(),
                 ExitCode.HELD,
                 "a process that holds no lock is rebuilding %1$s; wait for it, or if it has died, run bin/magento"
                         + " indexer:reset %1$s");

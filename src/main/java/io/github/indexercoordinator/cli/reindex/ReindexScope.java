@@ -1,12 +1,17 @@
 package io.github.indexercoordinator.cli.reindex;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.magento.MagentoModule;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -16,6 +21,14 @@ import java.util.stream.Collectors;
  * @param jobs the jobs of those indexes that have one, in the same order
  */
 public record ReindexScope(MagentoModule.Indexes shop, List<String> all, List<IndexerSettings> jobs) {
+
+    /** Waits for a statement on Magento's database, and throws a {@link CommandFailure} if it fails. */
+    static <T> T askShop(StoreSession session, Supplier<Future<T>> statement) throws Exception {
+        return session.whatever(servers -> statement
+                .get()
+                .recover(cause -> Future.failedFuture(new CommandFailure(
+                        ExitCode.UNAVAILABLE, "cannot use Magento's database: " + cause.getMessage()))));
+    }
 
     /** The jobs to trigger for these indexes. One run rebuilds every invalid index of its group. */
     List<IndexerSettings> jobsFor(Collection<String> indexes) {

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.cli.reindex;
 
+import static io.github.indexercoordinator.cli.reindex.ReindexScope.askShop;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
@@ -72,14 +74,14 @@ public final class ReindexSession {
         if (code == ExitCode.DONE) {
             progress.say("invalidated; the nodes rebuild " + String.join(" ", scope.all()));
         } else {
-            explainWhatRemains();
+            explainWhatRemains(/* paused= */ false);
         }
         return code;
     }
 
     /** Invalidates the indexes, and returns once they are rebuilt or a run has failed. */
     public ExitCode run() throws Exception {
-        Thread interrupted = new Thread(this::explainWhatRemains);
+        Thread interrupted = new Thread(() -> explainWhatRemains(/* paused= */ false));
         invalidate();
         Runtime.getRuntime().addShutdownHook(interrupted);
         ExitCode code = ExitCode.INTERNAL;
@@ -89,21 +91,21 @@ public final class ReindexSession {
         } finally {
             Runtime.getRuntime().removeShutdownHook(interrupted);
             if (code != ExitCode.DONE) {
-                explainWhatRemains();
+                explainWhatRemains(/* paused= */ code == ExitCode.HELD);
             }
             progress.clearBar();
         }
     }
 
     private void invalidate() throws Exception {
-        session.ask(servers -> scope.shop().invalidate(scope.all(), Status.VALID, Status.WORKING));
+        askShop(session, () -> scope.shop().invalidate(scope.all(), Status.VALID, Status.WORKING));
     }
 
     private ExitCode rebuild() throws Exception {
         readLocks(scope.locks())
                 .forEach(lock -> lock.holder().ifPresent(holder -> earlierRuns.put(lock.name(), holder.ownerToken())));
         // A run may also have ended between the invalidation and this read.
-        session.ask(servers -> scope.shop().invalidate(withoutEarlierRuns(), Status.VALID));
+        askShop(session, () -> scope.shop().invalidate(withoutEarlierRuns(), Status.VALID));
         if (!earlierRuns.isEmpty()) {
             progress.say("waiting for the run or exec that holds " + String.join(", ", earlierRuns.keySet()));
         }
@@ -204,11 +206,11 @@ public final class ReindexSession {
     private Map<String, Status> poll() throws Exception {
         for (LockStatus lock : readLocks(List.copyOf(earlierRuns.keySet()))) {
             if (!lock.holder().map(Holder::ownerToken).orElse("").equals(earlierRuns.get(lock.name()))) {
-                session.ask(servers -> scope.shop().invalidate(scope.behind(lock.name()), Status.VALID));
+                askShop(session, () -> scope.shop().invalidate(scope.behind(lock.name()), Status.VALID));
                 earlierRuns.remove(lock.name());
             }
         }
-        Map<String, Status> states = session.ask(servers -> scope.shop().read(withoutEarlierRuns()));
+        Map<String, Status> states = askShop(session, () -> scope.shop().read(withoutEarlierRuns()));
         unreadable = false;
         progress.show(states);
         return states;
@@ -239,7 +241,7 @@ public final class ReindexSession {
         return Optional.of(code);
     }
 
-    private void explainWhatRemains() {
+    private void explainWhatRemains(boolean paused) {
         List<String> remaining = progress.remaining();
         if (remaining.isEmpty()) {
             return;
@@ -249,7 +251,10 @@ public final class ReindexSession {
                 .filter(job -> !Collections.disjoint(scope.shop().rebuiltBy(job), remaining))
                 .collect(Collectors.joining(" "));
         progress.note("These indexes stay invalid until a node has rebuilt them: " + String.join(" ", remaining));
-        progress.note("The rebuild continues, or restarts within a minute. To keep it from starting, run:");
-        progress.note("  indexer-coordinator pause " + jobs);
+        progress.note(
+                paused
+                        ? "The rebuild restarts when the pause ends. To end it now, run:"
+                        : "The rebuild continues, or restarts within a minute. To keep it from starting, run:");
+        progress.note("  indexer-coordinator " + (paused ? "resume " : "pause ") + jobs);
     }
 }
