@@ -8,6 +8,7 @@ import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.HandlerHost;
+import io.github.indexercoordinator.indexer.CommandEnvironment;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
@@ -63,25 +64,26 @@ final class HandlerLauncher implements HandlerHost {
         if (!command.command().isEmpty()) {
             return commands.launch(command, first, output);
         }
-        HandlerRun run = new HandlerRun(command, first, output, clock);
-        String job = run.job();
+        String job = requireNonNull(command.environment().get(CommandEnvironment.JOB));
         JobHandler handler = requireNonNull(handlers.get(job));
-        if (!run.holdsLease()) {
-            throw CommandStartException.mishap(
-                    "run " + run.runId() + " was not started: its lease was about to expire");
-        }
+
         // Without this context, the handler's callbacks would run on the event loops that carry the heartbeats.
         ContextInternal callbacks = ((VertxInternal) vertx)
                 .contextBuilder()
                 .withThreadingModel(ThreadingModel.WORKER)
                 .withClassLoader(handler.getClass().getClassLoader())
                 .build();
+        HandlerRun run = new HandlerRun(command, first, output, clock, callbacks::dispatch);
+        if (!run.holdsLease()) {
+            throw CommandStartException.mishap(
+                    "run " + run.runId() + " was not started: its lease was about to expire");
+        }
         running.put(job, run);
         try {
-            run.onNewThread(() -> callbacks.dispatch(() -> call(handler, run).onComplete(result -> {
+            run.onNewThread(() -> call(handler, run).onComplete(result -> {
                 running.remove(job);
                 run.completed(result);
-            })));
+            }));
         } catch (OutOfMemoryError noThread) {
             running.remove(job);
             throw noThread;

@@ -15,6 +15,7 @@ import io.vertx.core.Promise;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
     private final GuardedCommand command;
     private final BootClock clock;
     private final OutputLines output;
+    private final Executor callbacks;
     private final Promise<Void> stopRequested = Promise.promise();
     private final Promise<Ending> ended = Promise.promise();
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -41,7 +43,9 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     private volatile GuardTerm term;
 
-    HandlerRun(GuardedCommand command, GuardTerm first, Consumer<String> output, BootClock clock) {
+    /** @param callbacks runs a task on the calling thread, within the handler's Vert.x context */
+    HandlerRun(GuardedCommand command, GuardTerm first, Consumer<String> output, BootClock clock, Executor callbacks) {
+        this.callbacks = callbacks;
         this.command = command;
         this.term = first;
         this.output = new OutputLines(output);
@@ -163,7 +167,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     /** Uses a daemon thread, so that a handler that never returns does not keep the JVM alive. */
     void onNewThread(Runnable task) {
-        Thread thread = new Thread(task, "handler-" + job());
+        Thread thread = new Thread(() -> callbacks.execute(task), "handler-" + job());
         thread.setDaemon(true);
         thread.start();
     }

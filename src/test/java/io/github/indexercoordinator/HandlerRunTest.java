@@ -25,7 +25,8 @@ final class HandlerRunTest {
                     GuardedCommand.Streams.CAPTURED),
             until(10),
             line -> {},
-            () -> now);
+            () -> now,
+            Runnable::run);
 
     @Test
     void leaseEndsByTheClockAndALateRenewalDoesNotRestoreIt() {

@@ -150,7 +150,10 @@ final class JobHandlerIT {
         List<Boolean> onWorker = new CopyOnWriteArrayList<>();
         JobHandler blocking = context -> {
             Future<?> result = manual.run(context);
-            context.stopRequested().onSuccess(stop -> unblock.join());
+            context.stopRequested().onSuccess(stop -> {
+                applications.get(0).timer(1).onSuccess(due -> onWorker.add(Context.isOnWorkerThread()));
+                unblock.join();
+            });
             applications.get(0).timer(1).onSuccess(due -> {
                 onWorker.add(Context.isOnWorkerThread());
                 unblock.join();
@@ -166,13 +169,14 @@ final class JobHandlerIT {
             eventually("the handler is asked to stop", call.context().stopRequested()::isComplete);
             awaitHeartbeats(4);
             assertThat(call.context().holdsLease()).isTrue();
-            assertThat(onWorker).containsExactly(true);
+            assertThat(onWorker).containsOnly(true);
             assertThat(events("released")).isEmpty();
         } finally {
             unblock.complete(null);
         }
+        eventually("the callback of the stop request has run", () -> onWorker.size() == 2);
+        assertThat(onWorker).containsOnly(true);
         call(0).result().complete();
-
         assertThat(awaitOutcome()).isEqualTo("timed-out");
     }
 
@@ -197,6 +201,33 @@ final class JobHandlerIT {
         assertThat(awaitOutcome()).isEqualTo("lock-lost");
         assertThat(events("lock-lost")).hasSize(1);
         assertThat(app.trigger("report")).isEqualTo("lock-won");
+    }
+
+    @Test
+    void cancelledHandlerKeepsItsLockThroughAnOutageOfOneStore() throws Exception {
+        String yaml = shortLease(Setup.BOTH) + JOB;
+        try (FaultProxy network =
+                new FaultProxy("127.0.0.1", stores.redisServer().port())) {
+            String proxied = yaml.replace(":" + stores.redisServer().port(), ":" + network.port());
+            Application app = start("app", proxied, Map.of("report", manual));
+            app.trigger("report");
+            JobContext context = call(0).context();
+            command(app, 0, "cancel", "report");
+            answer(context.stopRequested());
+
+            network.refuse(true);
+            network.reset();
+            eventually(
+                    "the lock expires in Redis",
+                    () -> stores.redis().tell("EXISTS", "indexer_lock:report").equals("0"));
+            network.refuse(false);
+            eventually("Redis has the lock again", () -> lockOwner().contains("app:") || !context.holdsLease());
+            awaitHeartbeats(4);
+
+            assertThat(context.holdsLease()).isTrue();
+            call(0).result().complete();
+            assertThat(awaitOutcome()).isEqualTo("lock-lost");
+        }
     }
 
     @Test

@@ -254,9 +254,12 @@ public final class Lease {
                 copy.newerFormat() || copy.ledger().fence() > grant.run().fence();
         noteRefusal(part, copy.ledger(), reply);
         boolean revoked = part.revoked || isRevokedIn(copy.ledger());
-        if (revoked && !lost && listener.keepsRevokedLocks() && hasAllLocks(part, reply)) {
+        if (revoked
+                && !lost
+                && listener.keepsRevokedLocks()
+                && (hasAllLocks(part, reply) || merelyExpired(part, copy))) {
             learn(part, copy);
-            renewIn(part, jitter());
+            renewIn(part, others.isEmpty() || hasAllLocks(part, reply) ? jitter() : RETRY);
             listener.revoked();
             return;
         }
@@ -277,6 +280,14 @@ public final class Lease {
             }
             renewIn(part, others.isEmpty() ? jitter() : RETRY);
         }
+    }
+
+    /** Whether revoked locks ran out during this store's outage, while the others kept every later run out. */
+    private boolean merelyExpired(StoreLease part, Copy stored) {
+        return !holds(part)
+                && survivesWithout(part)
+                && !stored.newerFormat()
+                && stored.ledger().fence() <= grant.run().fence() + 1;
     }
 
     private Duration jitter() {
