@@ -27,12 +27,14 @@ import io.github.indexercoordinator.store.redis.RereadNotice;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Routes a node's events in both directions. {@link #publish} takes this node's events to the log, the event bus, the
@@ -43,6 +45,7 @@ final class EventRouter implements EventPublisher {
     private static final Duration REDIS_RETRY_DELAY = Duration.ofSeconds(1);
 
     private final Vertx vertx;
+    private final ContextInternal context;
     private final LiveConfiguration live;
     private final NodeHistory history;
     private final Subscribers subscribers;
@@ -67,6 +70,7 @@ final class EventRouter implements EventPublisher {
             NodeHistory history,
             Subscribers subscribers) {
         this.vertx = vertx;
+        context = (ContextInternal) vertx.getOrCreateContext();
         this.live = live;
         this.history = history;
         this.subscribers = subscribers;
@@ -91,7 +95,7 @@ final class EventRouter implements EventPublisher {
         Configuration.HistorySettings retention = live.current().history();
         for (RedisLink link : redis.all()) {
             RedisPublisher publisher = new RedisPublisher(
-                    link::run,
+                    (script, keys, arguments) -> onBehalfOfNode(() -> link.run(script, keys, arguments)),
                     redis.eventNames(),
                     json,
                     retention.maxLength(),
@@ -104,6 +108,19 @@ final class EventRouter implements EventPublisher {
             all.add(new RedisOutputs(link::send, redis.eventNames()).keeper(history.outputs()::of, json));
         }
         return all;
+    }
+
+    /**
+     * Sends a request at once, but has its reply delivered to the node's context. The worker that publishes an event may
+     * be undeployed before Redis answers, and Vert.x would then drop the reply.
+     */
+    private Future<?> onBehalfOfNode(Supplier<Future<?>> request) {
+        ContextInternal caller = context.beginDispatch();
+        try {
+            return request.get();
+        } finally {
+            context.endDispatch(caller);
+        }
     }
 
     @Override

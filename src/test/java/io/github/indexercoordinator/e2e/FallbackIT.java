@@ -2,6 +2,7 @@ package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -162,6 +163,18 @@ final class FallbackIT {
         redis.thaw();
         node.command("price").exit(0);
         assertEquals("succeeded", node.events().first("released", "price").getString("outcome"));
+    }
+
+    @Test
+    void nodeStopsWhileAWorkersEventIsStillOnItsWayToRedis() throws Exception {
+        Node node = nodes(1).get(0);
+        node.request("price", "t-1");
+        node.command("price").exit(0);
+        node.events().first("released", "price");
+        fleet.redisLink(node).distant(Duration.ofMillis(150));
+
+        assertEquals("duplicate", node.request("price", "t-1").getString("reason"));
+        assertThat(node.undeploy().toCompletionStage()).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test
