@@ -1,6 +1,7 @@
 -- Publishes an event, appends it to its stream and, if it is a skip, counts it, in one step.
 -- KEYS: stream [, hash of this hour's skip counts]
 -- ARGV: channel, event as JSON, most entries of the stream, ms to keep them [, field to count]
+-- include trim.lua
 local MOST_FIELDS = 5000
 local WEEK = 7 * 24 * 3600
 
@@ -8,8 +9,7 @@ local WEEK = 7 * 24 * 3600
 redis.call('PUBLISH', ARGV[1], ARGV[2])
 
 redis.call('XADD', KEYS[1], 'MAXLEN', '~', ARGV[3], '*', 'event', ARGV[2])
--- %.0f: a number of this size loses digits in Lua's own conversion. pcall: Redis 6.0 lacks MINID.
-redis.pcall('XTRIM', KEYS[1], 'MINID', '~', string.format('%.0f', redis.call('TIME')[1] * 1000 - ARGV[4]))
+trim(KEYS[1], ARGV[4])
 
 if KEYS[2] then
   local field = ARGV[5]

@@ -5,6 +5,7 @@
 --   ledger is kept; with an event then its name, whether it mends ('1'), channel, text, most entries of the history, ms to keep them
 -- Answers {applied, clock in µs, ledger, owner, ms left (-1: no end), owner, ms left, ...}; a write that has taken or freed all of them: {1, clock}.
 -- If the :paused key has changed, only answers {-1, clock, ledger, value, expiry, previous expiry}.
+-- include trim.lua
 -- include tell.lua
 -- include read-ledger.lua
 -- include read-owner.lua

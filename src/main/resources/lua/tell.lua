@@ -7,8 +7,5 @@ local function tell(book, history, token, name, mends, channel, text, most, keep
   redis.pcall('HSET', book, 'told', (mark .. told):sub(1, 1500))
   if channel ~= '' then redis.call('PUBLISH', channel, text) end
   redis.call('XADD', history, 'MAXLEN', '~', most, '*', 'event', text)
-  if name == 'released' then
-    -- pcall: Redis 6.0 lacks MINID, and the release must still succeed.
-    redis.pcall('XTRIM', history, 'MINID', '~', string.format('%.0f', redis.call('TIME')[1] * 1000 - keep))
-  end
+  if name == 'released' then trim(history, keep) end
 end

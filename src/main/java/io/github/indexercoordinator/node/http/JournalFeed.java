@@ -30,6 +30,8 @@ final class JournalFeed implements SubscriberFeed {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
     private final Vertx vertx;
     private final EventJournal journal;
     private final RecentEvents memory;
@@ -40,6 +42,7 @@ final class JournalFeed implements SubscriberFeed {
     private EventId memoryPosition;
     private int memoryEventsAtPosition;
     private boolean busy = true;
+    private boolean retryPlanned;
     private Optional<Instant> reportedLoss = Optional.empty();
 
     JournalFeed(Vertx vertx, EventJournal journal, RecentEvents memory, EventStream stream) {
@@ -82,6 +85,14 @@ final class JournalFeed implements SubscriberFeed {
             sendFromJournal(read.result());
         } else if (memory.hasGapAfter(memoryPosition)) {
             stream.gap(Gap.UNAVAILABLE);
+        }
+        if (read.failed() && !retryPlanned) {
+            // No event announces that the journal can be read again.
+            retryPlanned = true;
+            vertx.setTimer(RETRY_DELAY.toMillis(), due -> {
+                retryPlanned = false;
+                send();
+            });
         }
         if (read.succeeded() && read.result().hasMore()) {
             readAgain();

@@ -15,6 +15,8 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +48,7 @@ final class EventCompletenessIT {
     private final Path folder;
     private final Node web1;
     private final Node web2;
+    private String moreSettings = "";
 
     EventCompletenessIT(@TempDir Path folder) throws IOException {
         this.folder = folder;
@@ -90,6 +93,28 @@ final class EventCompletenessIT {
                     .containsExactly("released one", "released two", "released three", "released last");
         }
         assertComplete(true);
+    }
+
+    @Test
+    void trimmingOfEventsThatWereReceivedIsNoGap() throws Exception {
+        web1.stop();
+        moreSettings = "history: { keep: 10s }\n";
+        web1.start();
+        redis.ask("CONFIG", "SET", "stream-node-max-entries", "1");
+        web1.run("trimmed");
+        SseSubscriber connected = web1.subscribe("");
+        web1.run("received");
+        assertThat(connected.namesUntil("released received")).doesNotContain(GAP);
+        Instant expiry = Instant.now().plusSeconds(11);
+        eventually(
+                "these events have expired",
+                Duration.ofSeconds(30),
+                () -> Instant.now().isAfter(expiry));
+
+        web1.run("next");
+
+        assertThat(web1.subscribe(connected.lastId()).namesUntil("released next"))
+                .doesNotContain(GAP);
     }
 
     @Test
@@ -248,7 +273,7 @@ final class EventCompletenessIT {
                     released.add(event.body().getString("triggerId"));
                 }
             });
-            Path file = Files.writeString(folder.resolve(name + ".yaml"), yaml);
+            Path file = Files.writeString(folder.resolve(name + ".yaml"), yaml + moreSettings);
             running.add(new Running(vertx, answer(EmbeddedNode.start(vertx, file))));
             eventually(
                     name + " is ready",
