@@ -248,7 +248,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void aPauseIsShownWithWhoAndWhy() throws Exception {
-        assertEquals(0, site.type("pause price --for 2d --reason deploy").exitCode());
+        assertEquals(0, site.type("pause price --for 2900m --reason deploy").exitCode());
         JsonObject price = status("price");
         assertEquals("paused", price.getString("state"));
         assertEquals("deploy", price.getJsonObject("paused").getString("reason"));

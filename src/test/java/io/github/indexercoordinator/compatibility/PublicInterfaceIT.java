@@ -27,6 +27,8 @@ final class PublicInterfaceIT {
             Scenario scenario = new Scenario(node, folder);
             scenario.play();
             scenario.observeProblems();
+            // Some fields appear only if the history may be incomplete.
+            stores.redis().tell("DEL", "indexer:history:completeness");
             scenario.observeInterfaces();
             scenario.observeSocket(socket);
             observed = scenario.observations();
