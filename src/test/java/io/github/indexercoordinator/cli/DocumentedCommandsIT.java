@@ -23,7 +23,7 @@ final class DocumentedCommandsIT {
     private static final Pattern COMMAND = Pattern.compile("(?:indexer-coordinator|redis-cli|curl) [^;&|<>`(]*");
     /** Commands that never exit, change a shop, or name their own node or configuration. */
     private static final Pattern EXCLUDED =
-            Pattern.compile("PSUBSCRIBE|--follow|--node|--config| -c |coordinator (?:run|watch|magento)\\b");
+            Pattern.compile("PSUBSCRIBE|--follow|--node|--config| -c |coordinator (?:run|watch|magento|reindex)\\b");
     /** A prompt, crontab schedule or change of user before a command, or a comment after it. */
     private static final Pattern DECORATION =
             Pattern.compile("^ *(?:\\$ |(?:[*/0-9]+ +){5})?(?:sudo -u www-data )?| +# .*");

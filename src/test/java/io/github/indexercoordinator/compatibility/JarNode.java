@@ -46,6 +46,8 @@ final class JarNode implements AutoCloseable {
     void start(Path release) throws Exception {
         stop();
         jar = release;
+        // Vert.x logs an exception for a connection that arrives while its server is starting.
+        int earlierOutput = Files.exists(log) ? log().length() : 0;
         Process started = program("run")
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.appendTo(log.toFile()))
@@ -53,7 +55,7 @@ final class JarNode implements AutoCloseable {
         process = started;
         pollSlowly("the node is ready", () -> {
             assertThat(started.isAlive()).as("exited: %s", log()).isTrue();
-            return log().contains("started") && isReady();
+            return log().indexOf("started", earlierOutput) >= 0 && isReady();
         });
     }
 
