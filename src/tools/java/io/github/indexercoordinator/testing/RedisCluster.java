@@ -41,6 +41,8 @@ public final class RedisCluster implements AutoCloseable {
     public void start() throws Exception {
         for (RedisProcess server : servers) {
             server.start();
+            // As redis-cli does. Equal epochs would have to be resolved by gossip, one pair at a time.
+            server.ask("CLUSTER", "SET-CONFIG-EPOCH", "" + (servers.indexOf(server) + 1));
         }
         for (int i = 0; i < PRIMARIES; i++) {
             List<String> slots = new ArrayList<>(List.of("CLUSTER", "ADDSLOTS"));
@@ -56,7 +58,7 @@ public final class RedisCluster implements AutoCloseable {
                 "all know each other",
                 () -> all(server -> server.ask("CLUSTER", "NODES")
                                 .lines()
-                                .filter(line -> line.contains("connected"))
+                                .filter(line -> line.contains(" connected") && !line.contains("handshake"))
                                 .count()
                         == servers.size()));
         for (int i = 0; i < PRIMARIES; i++) {
