@@ -61,15 +61,16 @@ final class Latency
             return $finished && $this->shop->isSettled() && $this->nodes->areIdle();
         });
         $delays = [];
-        foreach ($writers->commits() as $product => $committed) {
+        // A product that is disabled or sold out has no indexed price.
+        foreach (array_intersect_key($writers->commits(), array_flip($this->shop->indexedAt())) as $id => $committed) {
             // A purge does not count if the index was still stale afterwards.
-            $purges = $this->purges->since(max($committed, $lastStale[$product] ?? 0));
-            $delays[] = ($purges["cat_p_$product"] ?? INF) - $committed;
+            $purges = $this->purges->since(max($committed, $lastStale[$id] ?? 0));
+            $delays[] = ($purges["cat_p_$id"] ?? INF) - $committed;
         }
         sort($delays);
-        $result = [$delays[intdiv(self::CHANGES, 2)], $delays[(int) ceil(self::CHANGES * 0.95) - 1]];
-        $lost = count(array_filter($delays, 'is_infinite'));
-        printf("%s: median %.1f s, p95 %.1f s, %d changes without a purge\n", $name, ...[...$result, $lost]);
+        $result = [$delays[intdiv(count($delays), 2)], $delays[(int) ceil(count($delays) * 0.95) - 1]];
+        $counts = [count(array_filter($delays, 'is_infinite')), count($delays)];
+        printf("%s: median %.1f s, p95 %.1f s, %d of %d changes lost\n", $name, ...$result, ...$counts);
         return $result;
     }
 }

@@ -134,10 +134,11 @@ final class TestShop
         return null;
     }
 
-    /** @return list<int> the ids of the products that have this price in the index */
-    public function indexedAt(int $price): array
+    /** @return list<int> the ids of the products that have this price, or any, in the index */
+    public function indexedAt(?int $price = null): array
     {
-        $read = fn (string $table): array => $this->sql('SELECT entity_id FROM {' . $table . "} WHERE price = $price");
+        $where = $price === null ? '' : "WHERE price = $price";
+        $read = fn (string $table): array => $this->sql('SELECT entity_id FROM {' . $table . "} $where");
         $tables = preg_grep('/^catalog_product_index_price/', $this->indexTables());
         return array_column(array_merge(...array_map($read, $tables)), 'entity_id');
     }
