@@ -85,16 +85,18 @@ class RedisPublisherIT {
     }
 
     @Test
-    void whatIsTooOldGoes() throws Exception {
+    void expiredEntriesAreRemovedExceptTheLastTwo() throws Exception {
+        // Redis trims by whole nodes of a hundred entries.
         redis.tell(
                 "EVAL",
-                "for i = 1, 100 do redis.call('XADD', KEYS[1], '1000-' .. i, 'event', 'old') end",
+                "for i = 1, 102 do redis.call('XADD', KEYS[1], i .. '-0', 'event', 'old ' .. i) end",
                 1,
                 NAMES.stream());
 
         publish(SampleEvents.released(), 1);
 
-        assertEquals(1, length("indexer:history"));
+        String published = tagged(JSON.write(SampleEvents.released()));
+        assertEquals(List.of("old 101", "old 102", published), entries("indexer:history"));
     }
 
     @Test
