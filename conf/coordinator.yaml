@@ -13,8 +13,8 @@ namespace: ""
 # Maximum concurrent job runs on this node. Further runs go to other nodes or are queued. 0: no limit.
 maxRuns: 0
 
-# Report a critical problem if fewer nodes have been running for 2 minutes. Dead nodes are then not reported one by one.
-# 0: report each dead node instead.
+# The number of servers. It is a critical problem if fewer nodes have been running for 2 minutes, however they stopped.
+# 0: report each node that dies instead, but none that was stopped cleanly.
 minNodes: 0
 
 # Files with more jobs, relative to this file, such as ["jobs.d/*.yaml"]. Each has "indexers", and may have "defaults".

@@ -9,7 +9,7 @@ metadata:
 data:
   coordinator.yaml: |
     redis: { uris: ["redis://redis:6379/5"] }
-    minNodes: 2 # at most the number of replicas
+    minNodes: 2 # the number of replicas
     http:
       host: 0.0.0.0
       publicUrl: https://jobs.example.com/ # the address of your Ingress, for the dashboard and for links in messages

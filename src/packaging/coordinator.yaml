@@ -9,8 +9,8 @@
 door:
   socket: /run/indexer-coordinator/door
 
-# Notify if fewer nodes are running.
-#minNodes: 2
+# The number of servers, so that a missing one is reported.
+#minNodes: 3
 
 # The jobs.
 #indexers:

@@ -112,7 +112,7 @@ reset_site() {
 
 reset_server() {
   on "$1" bash -e <<'SCRIPT'
-[ ! -e /lib/systemd/system/indexer-coordinator.service ] || systemctl stop indexer-coordinator
+[ ! -e /usr/lib/systemd/system/indexer-coordinator.service ] || systemctl stop indexer-coordinator
 rm -rf /etc/systemd/system/indexer-coordinator.service* /{run,var/lib}/indexer-coordinator
 systemctl daemon-reload
 journalctl --sync

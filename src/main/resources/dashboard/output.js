@@ -5,6 +5,7 @@
 import * as ask from "./api.js";
 import { el, say } from "./dom.js";
 import { downloadOutput } from "./download.js";
+import { overwritten } from "./printable.js";
 import { whole } from "./times.js";
 import { token } from "./token.js";
 
@@ -85,13 +86,13 @@ export class Output {
 
   /** Shows the last lines of a running job, and returns whether they are available. */
   async #follow() {
-    const { text, silentMs } = await ask.output(this.run);
+    const { text, unfinished = "", silentMs } = await ask.output(this.run);
     if (text === undefined) return false;
     say(this.#note, silentMs >= SILENCE_SHOWN_MS ? `No output for ${whole(silentMs)}.` : "");
     for (const node of [this.#part, this.#previous, this.#next]) node.hidden = true;
     say(this.#position, "");
     this.#download.hidden = false;
-    this.#showTail(text || "No output yet.");
+    this.#showTail(text + unfinished || "No output yet.");
     return true;
   }
 
@@ -138,7 +139,7 @@ export class Output {
     const box = this.#tail;
     const atEnd = box.scrollTop + box.clientHeight >= box.scrollHeight - 4;
     box.hidden = this.#tailTitle.hidden = !text;
-    say(box, text);
+    say(box, overwritten(text));
     if (atEnd) box.scrollTop = box.scrollHeight;
   }
 

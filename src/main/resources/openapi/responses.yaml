@@ -139,6 +139,7 @@ Output:
     from: { type: integer, format: int64 }
     next: { type: integer, format: int64, description: Pass as `after` in the next request. }
     text: { type: string }
+    unfinished: { type: string, description: What a running command has printed after its last newline. }
     silentMs: { type: [integer, "null"], format: int64, description: The time since the last output. }
 
 LastRun:
@@ -276,7 +277,7 @@ Problem:
     kind:
       type: string
       description: >-
-        For example failing, hung, overdue, blocked, missed-run, interrupted, killed-children, exec-failed, overlap,
+        For example failing, hung, overdue, blocked, missed-run, interrupted, killed-children, exec-failed, overlap, node-crashed,
         node-gone, too-few-nodes, no-nodes, store-down, config-mismatch, notify-failed, ping-failed or magento-cron.
     severity: { type: string, description: warning or critical. }
     subject:

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The README's recipe works as written. Only the cron interval is shortened.
+# The README's recipe works as written. Only the cron interval and the number of servers differ.
 
 # usage: recipe STEP
 # Prints the code blocks of a numbered step.
@@ -26,7 +26,7 @@ PHP
   # apt's own lines vary, so only those of the package are compared.
   mentions 'Setting up indexer-coordinator .*
 indexer-coordinator: edit .*, then run: systemctl enable --now indexer-coordinator' run_step "$1" 1
-  recipe 2 >>"$WORK/$1$CONFIGURATION"
+  recipe 2 | sed 's/^minNodes: 3/minNodes: 2/' >>"$WORK/$1$CONFIGURATION"
   prints 'Created symlink .*(\nok .*)+' run_step "$1" 3
   recipe 4 | sed 's|^\*/10 |* |' | on "$1" crontab -u www-data -
 }

@@ -59,6 +59,14 @@ final class HandlerLauncher implements HandlerHost {
     }
 
     @Override
+    public GuardedProcess launchInBackground(GuardedCommand command, GuardTerm first, Consumer<String> output)
+            throws CommandStartException {
+        return command.command().isEmpty()
+                ? launch(command, first, output)
+                : commands.launchInBackground(command, first, output);
+    }
+
+    @Override
     public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output)
             throws CommandStartException {
         if (!command.command().isEmpty()) {

@@ -34,6 +34,11 @@ public final class GuardLauncher implements CommandLauncher {
     }
 
     @Override
+    public GuardedProcess launchInBackground(GuardedCommand command, GuardTerm first, Consumer<String> output) {
+        return launcher.launchInBackground(command, first, output);
+    }
+
+    @Override
     public List<String> recipe(GuardedCommand command) {
         return launcher.recipe(command);
     }

@@ -6,8 +6,8 @@ import io.github.indexercoordinator.cli.log.LogSetup;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
+import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
-import io.github.indexercoordinator.guard.GuardTools;
 import io.github.indexercoordinator.magento.MagentoModule;
 import io.github.indexercoordinator.monitor.status.TextTable;
 import io.github.indexercoordinator.node.doctor.CommandChecks;
@@ -21,7 +21,6 @@ import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,17 +128,17 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
     }
 
     private Finding guard() {
+        CommandLauncher launcher;
         try {
-            var unused = root.host().launchers().create();
-            if (!Files.isWritable(GuardTools.temporaryDirectory())) {
-                return Finding.warning(
-                        "host",
-                        "exec cannot write to " + GuardTools.temporaryDirectory(),
-                        "set TMPDIR to a writable directory");
-            }
-            return Finding.ok("host", "commands can be started and stopped on this host");
+            launcher = root.host().launchers().create();
         } catch (CommandStartException missing) {
             return Finding.problem("host", String.valueOf(missing.getMessage()), "install it");
+        }
+        try {
+            launcher.checkHost(List.of());
+            return Finding.ok("host", "commands can be started and stopped on this host");
+        } catch (CommandStartException unfit) {
+            return Finding.warning("host", "exec " + unfit.getMessage(), "");
         }
     }
 

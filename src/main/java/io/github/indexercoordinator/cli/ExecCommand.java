@@ -11,6 +11,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.indexer.LockTarget;
@@ -135,14 +136,13 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         if (!StoreConnections.hasSharedStore(configuration)) {
             throw new CommandFailure(ExitCode.CONFIGURATION, ExecMessages.NO_SHARED_STORE);
         }
-        // Checked first, so that a host that cannot run the command does not take the lock.
-        Optional<CommandLauncher> launcher =
-                resumed == null ? Optional.of(root.host().launchers().create()) : Optional.empty();
         if (slot != null && resumed == null) {
             Duration calledAt = calledUptime == null ? uptime : Duration.ofMillis((long) (1000 * calledUptime));
             String id = slotId(slot, calledTime == null ? now : Instant.ofEpochSecond(calledTime));
-            return runSlot(configuration, new SlotCall(id, calledAt.plus(BootClock.STEP), ""), launcher);
+            return runSlot(configuration, new SlotCall(id, calledAt.plus(BootClock.STEP), ""));
         }
+        Optional<CommandLauncher> launcher =
+                resumed == null ? Optional.of(checked(root.host().launchers().create())) : Optional.empty();
         Exec.Order order = order(configuration, names);
         try (CommandLoop loop = new CommandLoop()) {
             ExecSession session =
@@ -162,7 +162,44 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private int runSlot(Configuration configuration, SlotCall call, Optional<CommandLauncher> launcher)
+    /** Called before any lock is requested, so that a server that cannot run the command takes none. */
+    private CommandLauncher checked(CommandLauncher launcher) throws CommandFailure {
+        try {
+            launcher.checkHost(command);
+            return launcher;
+        } catch (CommandStartException unfit) {
+            throw new CommandFailure(ExecSession.NOT_STARTED, String.valueOf(unfit.getMessage()));
+        }
+    }
+
+    private int runSlot(Configuration configuration, SlotCall call) throws Exception {
+        CommandLauncher launcher;
+        try {
+            launcher = checked(root.host().launchers().create());
+        } catch (CommandStartException | CommandFailure unfit) {
+            boolean recorded = recordUnstartedCall(configuration, call);
+            throw new CommandFailure(
+                    ExecSession.NOT_STARTED,
+                    unfit.getMessage() + ". The slot is left to the other servers"
+                            + (recorded ? "" : ", but no lock store has recorded this call"));
+        }
+        return waitForSlot(configuration, call, Optional.of(launcher));
+    }
+
+    private boolean recordUnstartedCall(Configuration configuration, SlotCall call) throws Exception {
+        Exec.Order order = Exec.Order.ofSlot(
+                configuration,
+                indexers.get(0),
+                new SlotCall(call.slotId(), call.calledAt(), "", /* canStart= */ false));
+        try (CommandLoop loop = new CommandLoop()) {
+            return loop.await(() -> session(loop, configuration, order, Optional.empty())
+                    .run()
+                    .map(result -> result instanceof Exec.Result.SlotRefused)
+                    .otherwise(false));
+        }
+    }
+
+    private int waitForSlot(Configuration configuration, SlotCall call, Optional<CommandLauncher> launcher)
             throws Exception {
         String job = indexers.get(0);
         Exec.Order order = Exec.Order.ofSlot(configuration, job, call);

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.OutputChunk;
 import io.github.indexercoordinator.indexer.OutputPart;
@@ -48,6 +49,9 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     private @Nullable String shown;
 
     private long lines;
+    /** What is on the terminal of a line that has no newline yet. */
+    private String unfinished = "";
+
     private boolean waiting;
     private String lastWarning = "";
     /** The finished run that --follow passes over; null before the first poll. */
@@ -184,6 +188,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             if (follow && active(state) && mayContinue) {
                 return again(vertx, history);
             }
+            endUnfinishedLine();
             tell(chosen.latest().json());
             noteState(state, part);
             if (follow && run == null && state == State.LOST) {
@@ -199,7 +204,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     private Future<ExitCode> print(FleetHistory history, RunReference reference) {
         Future<ExitCode> printed = full
                 ? history.chunk(reference, 0).compose(first -> printFrom(history, reference, first, Optional.empty()))
-                : history.tail(reference, lines).onSuccess(this::print).map(ExitCode.DONE);
+                : history.tail(reference, lines)
+                        .onSuccess(this::print)
+                        .onSuccess(part -> endUnfinishedLine())
+                        .map(ExitCode.DONE);
         return printed.recover(cause -> missing(reference, cause));
     }
 
@@ -282,14 +290,29 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     private void print(OutputPart part) {
         if (part.from() > lines) {
             long omitted = part.from() - lines;
+            endUnfinishedLine();
             note(omitted + (omitted == 1 ? " earlier line is" : " earlier lines are") + " not shown; use --full.");
         }
         lines = part.next();
-        print(part.text());
+        String last =
+                Terminal.output(ShortOutput.overwritten(part.unfinished())).replace("\n", "");
+        String all = Terminal.output(ShortOutput.overwritten(part.text())) + last;
+        // A line that has only grown is continued. One that was overwritten is shown again.
+        write(all.startsWith(unfinished) ? all.substring(unfinished.length()) : "\n" + all);
+        unfinished = last;
+    }
+
+    private void endUnfinishedLine() {
+        write(unfinished.isEmpty() ? "" : "\n");
+        unfinished = "";
     }
 
     private void print(String output) {
-        commandLine().getOut().print(Terminal.output(output));
+        write(Terminal.output(output));
+    }
+
+    private void write(String text) {
+        commandLine().getOut().print(text);
         commandLine().getOut().flush();
     }
 

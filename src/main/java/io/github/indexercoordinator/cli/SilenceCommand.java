@@ -73,6 +73,9 @@ final class SilenceCommand extends Subcommand implements Callable<Integer> {
                         session.ask(servers -> new Silences(servers.stores().records()).clear(subject));
                 say(subject + (wasSilenced ? ": no longer silenced" : ": was not silenced"));
             } else {
+                Subjects.sharedWithJob(subject, fleet)
+                        .ifPresent(other -> note("warning: this mutes the problems of both the job " + subject + " and "
+                                + other + "; rename the job to silence it alone"));
                 say(session.ask(servers -> new Silences(servers.stores().records())
                         .set(subject, order.get(), fleet.at())
                         .map(subject + ": silenced for "

@@ -35,10 +35,26 @@ record ConfigurationFile(Path path, String text) {
             @Nullable Path named, Map<String, String> environment, Path workingDirectory, List<Path> elsewhere)
             throws ConfigurationException {
         if (named != null) {
-            return read(workingDirectory.resolve(named), SOCKET_FORMS);
+            return readMain(workingDirectory.resolve(named));
         }
         String variable = environment.getOrDefault(Variables.FILE, "");
-        return read(variable.isEmpty() ? search(elsewhere) : workingDirectory.resolve(variable), SOCKET_FORMS);
+        return readMain(variable.isEmpty() ? search(elsewhere) : workingDirectory.resolve(variable));
+    }
+
+    /** A pipe has no time limit, because its writer may be waiting for a passphrase. */
+    private static ConfigurationFile readMain(Path path) throws ConfigurationException {
+        return withinLimit(path, () -> Files.isRegularFile(path))
+                ? withinLimit(path, () -> read(path, SOCKET_FORMS))
+                : read(path, SOCKET_FORMS);
+    }
+
+    /** Fails the whole load if the path does not respond. */
+    static <T> T withinLimit(Path path, FileAccess.Work<T, ConfigurationException> work) throws ConfigurationException {
+        try {
+            return FileAccess.to(path).call(work);
+        } catch (FileAccess.NoResponseException hung) {
+            throw fault(String.valueOf(hung.getMessage()));
+        }
     }
 
     /** Unlike the main file, an included one cannot be a pipe: a glob could match one by accident, and block the load. */

@@ -101,7 +101,13 @@ public final class ConfigurationLoader implements ConfigurationSource {
     public Configuration rediscover(Configuration active) throws ConfigurationException {
         List<ConfigurationFile> sources = active.settings().sources();
         ConfigurationFile main = sources.isEmpty() ? new ConfigurationFile(active.file(), "") : sources.get(0);
-        return parse(main, values -> sources.stream().skip(1).toList(), Purpose.NODE);
+        return parse(
+                main,
+                values -> {
+                    active.settings().missingIncludes().forEach(values::noteMissingInclude);
+                    return sources.stream().skip(1).toList();
+                },
+                Purpose.NODE);
     }
 
     /** Supplies the included files, once the main file's values are known. */
@@ -127,10 +133,11 @@ public final class ConfigurationLoader implements ConfigurationSource {
         }
         List<String> warnings = overlay(substitution, document, faults, magento);
         NamedFiles files = new NamedFiles(values, folder);
-        Configuration configuration = new ConfigurationReader(values, files, substitution, hostName)
+        Configuration configuration = new ConfigurationReader(
+                        values, files, substitution, hostName, ScheduleWarnings.hostZone(environment))
                 .read(sources, document.indexers().keySet(), magento, warnings);
         faults.throwIfAny(configuration);
-        return configuration;
+        return Faults.withMaskedWarnings(configuration);
     }
 
     private List<String> overlay(Substitution substitution, Document document, Faults faults, MagentoReader magento) {

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  */
 public final class CronExpression {
     private static final Pattern BLANKS = Pattern.compile("[\\s\\h]+");
+    private static final Pattern QUARTZ_WEEKDAY = Pattern.compile("(?<![/0-9])0?[1-7](?![0-9])");
+    private static final List<String> QUARTZ_WEEKDAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final Map<String, String> NICKNAMES = Map.of(
             "@hourly", "0 * * * *",
             "@daily", "0 0 * * *",
@@ -91,7 +93,26 @@ public final class CronExpression {
             return "must not include a time zone; set scheduleZone instead";
         }
         return "must have five fields (minute, hour, day, month, weekday) such as \"30 2 * * *\", but has "
-                + fields.length + (fields.length > 5 ? "; leave out seconds, year, user and command" : "");
+                + fields.length + (fields.length > 5 ? "; leave out seconds, year, user and command" : "")
+                + (fields.length == 6 || fields.length == 7
+                        ? ". Quartz numbers weekdays differently, so write their names"
+                        : "");
+    }
+
+    /** If this looks like Quartz with numbered weekdays: the same expression with the names of Quartz's days. */
+    Optional<String> withQuartzWeekdays() {
+        String[] fields = text.split(" ", -1);
+        if (!text.contains("?") || fields.length != CronField.values().length) {
+            return Optional.empty();
+        }
+        String weekdays = fields[fields.length - 1];
+        String named = QUARTZ_WEEKDAY
+                .matcher(weekdays)
+                .replaceAll(number -> QUARTZ_WEEKDAYS.get(Integer.parseInt(number.group()) - 1));
+        fields[fields.length - 1] = named;
+        return named.equals(weekdays) || named.matches("(.*[,-])?0+([,/-].*)?") // Quartz has no day 0.
+                ? Optional.empty()
+                : Optional.of(String.join(" ", fields).replace('?', '*'));
     }
 
     /** The first matching minute after the given time. */

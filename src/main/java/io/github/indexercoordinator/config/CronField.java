@@ -17,6 +17,9 @@ enum CronField {
     private static final Pattern ELEMENT =
             Pattern.compile("(?:\\*|(?=/)|\\+?(?<from>\\w+)(?:-(?<to>\\w+))?)(?:/(?<step>[0-9]{1,9}))?");
 
+    private static final Pattern QUARTZ_DAY =
+            Pattern.compile("(?i)L(W|-\\d+)?|\\d+[LW]|(MON|TUE|WED|THU|FRI|SAT|SUN)L|\\w+#\\d");
+
     private final int min;
     private final int max;
     private final String names;
@@ -37,6 +40,12 @@ enum CronField {
     }
 
     private void add(String text, BitSet values) throws UnfitException {
+        if ((this == DAY || this == WEEKDAY) && QUARTZ_DAY.matcher(text).matches()) {
+            throw invalid(
+                    text,
+                    "uses Quartz's L, W or #, which are not supported; select all days that it can be,"
+                            + " such as 28-31, and test the date in the command");
+        }
         Matcher element = ELEMENT.matcher(text);
         if (!element.matches()) {
             throw invalid(text, "is not a value, a range such as 1-5 or a step such as */2");

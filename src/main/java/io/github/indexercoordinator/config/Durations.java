@@ -23,6 +23,10 @@ public final class Durations {
         if (text.matches("[0-9]+")) {
             throw new UnfitException(text + " has no unit: write " + text + "s for seconds (ms, s, m, h, d)");
         }
+        if (text.matches("(?i)never|none|no|off|false|disabled?|unlimited|infinite|infinity|forever|-1")) {
+            throw new UnfitException(
+                    "must be a number with a unit (ms, s, m, h, d) such as 30s; to turn a limit off, write 0s");
+        }
         BigDecimal millis = BigDecimal.ZERO;
         int end = -1;
         for (Matcher part = PART.matcher(text); part.find(); end = part.end()) {

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.config;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -18,17 +17,14 @@ final class Faults {
 
     private record Fault(Place place, String path, String text) {}
 
-    private final List<Fault> faults = new ArrayList<>();
+    private final Set<Fault> faults = new LinkedHashSet<>();
     private final Set<String> paths = new HashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /** Notes a fault of the key with this path; an empty path: of the whole. Said once, however often a key is read. */
     void add(Place place, String path, String text) {
         paths.add(path);
-        Fault fault = new Fault(place, path, text);
-        if (!faults.contains(fault)) {
-            faults.add(fault);
-        }
+        faults.add(new Fault(place, path, text));
     }
 
     void add(Place place, String path, UnfitException cause) {
@@ -62,6 +58,22 @@ final class Faults {
                     .map(fault -> line(fault, redactor, partial.settings().references()))
                     .toList());
         }
+    }
+
+    /** A warning may show a corrected command, which can contain any of the configuration's secrets. */
+    static Configuration withMaskedWarnings(Configuration configuration) {
+        if (configuration.warnings().stream().noneMatch(warning -> warning.contains(CommandSpelling.CORRECTION))) {
+            return configuration;
+        }
+        Redactor redactor = new Redactor(configuration, Map.of());
+        return configuration.withWarnings(configuration.warnings().stream()
+                .map(warning -> {
+                    int command = warning.indexOf(CommandSpelling.CORRECTION);
+                    return command < 0
+                            ? warning
+                            : warning.substring(0, command) + redactor.redact(warning.substring(command));
+                })
+                .toList());
     }
 
     /** Only quoted input is masked: a password such as "redis" must not destroy the message. */

@@ -23,6 +23,10 @@ public final class FileContent {
             super(file + " " + why);
         }
 
+        private Unreadable(FileAccess.NoResponseException hung) {
+            super(hung.getMessage());
+        }
+
         static Unreadable of(Path file) {
             return new Unreadable(file, reason(file));
         }
@@ -36,8 +40,16 @@ public final class FileContent {
         return Files.exists(file) ? "cannot be read by this user" : "does not exist";
     }
 
-    /** The whole file. */
+    /** The whole file. Blocks for at most {@link FileAccess#LIMIT}. */
     public static byte[] read(Path file) throws Unreadable {
+        try {
+            return FileAccess.to(file).call(() -> readNow(file));
+        } catch (FileAccess.NoResponseException hung) {
+            throw new Unreadable(hung);
+        }
+    }
+
+    private static byte[] readNow(Path file) throws Unreadable {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(LONGEST + 1);

@@ -20,6 +20,7 @@ import java.util.regex.PatternSyntaxException;
  */
 record IncludeSearch(Values values) {
     private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
+    private static final List<String> EXTENSIONS = List.of(".yaml", ".yml", ".YAML", ".YML", ".Yaml", ".Yml");
     private static final String KEY = Schema.INCLUDE.path();
 
     /**
@@ -35,7 +36,7 @@ record IncludeSearch(Values values) {
             if (!seen.add(identity(path))) {
                 continue;
             }
-            ConfigurationFile file = ConfigurationFile.readIncluded(path);
+            ConfigurationFile file = ConfigurationFile.withinLimit(path, () -> ConfigurationFile.readIncluded(path));
             total += file.bytes();
             if (total > Limits.CONFIGURATION_BYTES) {
                 throw new ConfigurationException(List.of(path + ": makes the configuration larger than 1 MiB, counting "
@@ -46,14 +47,16 @@ record IncludeSearch(Values values) {
         return files;
     }
 
-    private Set<Path> find(Path folder) {
+    private Set<Path> find(Path folder) throws ConfigurationException {
         Set<Path> found = new LinkedHashSet<>();
-        List<Path> otherExtension = new ArrayList<>();
+        Set<Path> otherExtension = new LinkedHashSet<>();
         for (String glob : values.get(Schema.INCLUDE)) {
-            found.addAll(expand(folder, glob));
-            if (WILDCARD.matcher(glob).find() && glob.matches(".*\\.ya?ml")) {
+            found.addAll(expandWithinLimit(folder, glob));
+            if (WILDCARD.matcher(glob).find() && glob.matches("(?i).*\\.ya?ml")) {
                 String stem = glob.substring(0, glob.lastIndexOf('.'));
-                otherExtension.addAll(expand(folder, stem + (glob.endsWith(".yml") ? ".yaml" : ".yml")));
+                for (String extension : EXTENSIONS) {
+                    otherExtension.addAll(expandWithinLimit(folder, stem + extension));
+                }
             }
         }
         otherExtension.stream()
@@ -61,6 +64,10 @@ record IncludeSearch(Values values) {
                 .forEach(path ->
                         values.warn(KEY, "does not match " + path + ", so its jobs do not run; check its extension"));
         return found;
+    }
+
+    private List<Path> expandWithinLimit(Path folder, String glob) throws ConfigurationException {
+        return ConfigurationFile.withinLimit(folder.resolve(glob), () -> expand(folder, glob));
     }
 
     private List<Path> expand(Path folder, String glob) {
@@ -72,6 +79,9 @@ record IncludeSearch(Values values) {
             for (Path parent : paths) {
                 if (afterWildcard && Files.isRegularFile(parent)) {
                     continue;
+                }
+                if (wildcard && !afterWildcard && Files.notExists(parent)) {
+                    values.noteMissingInclude(parent);
                 }
                 if (wildcard) {
                     next.addAll(list(parent, part.toString()));
@@ -106,7 +116,11 @@ record IncludeSearch(Values values) {
                 .toList();
     }
 
-    private static Path identity(Path file) {
+    private static Path identity(Path file) throws ConfigurationException {
+        return ConfigurationFile.withinLimit(file, () -> realPath(file));
+    }
+
+    private static Path realPath(Path file) {
         try {
             return file.toRealPath();
         } catch (IOException reportedWhenRead) {

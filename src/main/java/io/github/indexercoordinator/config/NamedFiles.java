@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config;
 import io.github.indexercoordinator.config.FileContent.Unreadable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Files that the configuration names. A relative path starts at the folder of the configuration file. */
 record NamedFiles(Values values, Path folder) {
@@ -17,8 +18,14 @@ record NamedFiles(Values values, Path folder) {
             return "";
         }
         Path path = folder.resolve(given);
-        if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
-            values.fault(key.path(), describe(key, given, path, Unreadable.of(path)));
+        try {
+            FileAccess.to(path)
+                    .call(() -> Files.isRegularFile(path) && Files.isReadable(path)
+                            ? Optional.<Unreadable>empty()
+                            : Optional.of(Unreadable.of(path)))
+                    .ifPresent(cause -> values.fault(key.path(), describe(key, given, path, cause)));
+        } catch (FileAccess.NoResponseException hung) {
+            values.fault(key.path(), String.valueOf(hung.getMessage()));
         }
         return path.toString();
     }
@@ -68,11 +75,19 @@ record NamedFiles(Values values, Path folder) {
 
     /** The name of a missing file is withheld if it could be the secret that belongs in the file. */
     private String describe(Key<?> key, String given, Path path, Exception cause) {
+        try {
+            return FileAccess.to(path).call(() -> mayBeSecret(key, given, path))
+                    ? "the file does not exist; write its path, not its contents"
+                    : String.valueOf(cause.getMessage());
+        } catch (FileAccess.NoResponseException hung) {
+            return String.valueOf(hung.getMessage());
+        }
+    }
+
+    private static boolean mayBeSecret(Key<?> key, String given, Path path) {
         boolean clearlyAPath = given.lastIndexOf('/') > 0 && Files.isDirectory(path.resolveSibling(""));
         boolean maybeSecret = (SecretFiles.KEYS.contains(key) && !clearlyAPath)
                 || !Redactor.excerpt(given).equals(given);
-        return maybeSecret && !Files.exists(path)
-                ? "the file does not exist; write its path, not its contents"
-                : String.valueOf(cause.getMessage());
+        return maybeSecret && !Files.exists(path);
     }
 }

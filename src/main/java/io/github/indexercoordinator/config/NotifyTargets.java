@@ -18,7 +18,7 @@ final class NotifyTargets {
     private static final ValueType<List<String>> JOBS = Types.listOf(
                     Types.text("[A-Za-z0-9._*?-]{1,64}", "be a job name, or a glob with * and ? such as erp_*"))
             .where(list -> !list.isEmpty(), "name a job");
-    private static final ValueType<String> SEVERITY = Types.text("warning|critical", "be warning or critical");
+    private static final ValueType<String> SEVERITY = Types.text("(?i)warning|critical", "be warning or critical");
     private static final ValueType<String> HEADER_VALUE = Types.secret()
             .where(value -> value.matches("[!-~]([ -~]*[!-~])?"), "be one line of printable ASCII characters");
     private static final Set<String> FIXED_HEADERS =
@@ -86,7 +86,7 @@ final class NotifyTargets {
         }
         NotifySettings.Filter filter = new NotifySettings.Filter(
                 optionalField(target, "jobs", JOBS, List.of()),
-                optionalField(target, "severity", SEVERITY, "").equals("critical"));
+                optionalField(target, "severity", SEVERITY, "").equalsIgnoreCase("critical"));
         return switch (kind) {
             case "webhook" ->
                 new NotifySettings.Webhook(

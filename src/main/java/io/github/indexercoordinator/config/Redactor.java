@@ -7,8 +7,10 @@ import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,9 +28,18 @@ public final class Redactor {
     /** Longer patterns could overflow the stack of the regex engine. */
     private static final int MAX_ENCODED_LENGTH = 256;
 
+    /** Three bytes, each as {@code %XX}. */
+    private static final int MAX_ESCAPE_LENGTH = 9;
+
+    /** A URL that may still be in its login. Only the text before and after a password shows that it is one. */
+    private static final Pattern UNFINISHED_LOGIN =
+            Pattern.compile("(?:(?<=https?|ftps?|mysqls?|rediss?|smtps?|amqps?):"
+                    + "|:[\\\\/]{1,3}|:(?://|\\\\/\\\\/)[^\\s/:]*(?::(?!\\d{1,5}/)[^\\s\"]*)?)\\z");
+
     private static final Pattern PUBLIC_VARIABLE = Pattern.compile("PATH|HOME|SHELL|USER|TZ|TMPDIR|LANG|LC_\\w+");
     private static final Pattern POSSIBLE_LOGIN =
             Pattern.compile("(?<=://)\\S*(?=@)|(?<=(?<!\\S)-p)(?:'[^']*'|\"[^\"]*\"|\\S+)");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\w+}");
     private static final Pattern URL = Pattern.compile("([^:]+://)(?:[^/?#]*@)?([^/?#]*).*");
     private static final Pattern START_OF_VALUE =
             Pattern.compile("(?i)(?:pass(?:word)?|secret|token|key)[\\h:]|:(?!\\d{1,5}\\b)|=| -");
@@ -78,6 +89,45 @@ public final class Redactor {
         return mask(text, findSecrets(text));
     }
 
+    /**
+     * The length of the longest start of an unfinished line that can be masked without knowing the rest. What follows
+     * it could still become a secret.
+     */
+    public int maskableLength(String unfinished) {
+        BitSet hidden = findSecrets(unfinished);
+        Matcher login = UNFINISHED_LOGIN.matcher(unfinished);
+        int length =
+                login.find(Math.max(0, unfinished.length() - MAX_ENCODED_LENGTH)) ? login.start() : unfinished.length();
+        for (String secret : secrets) {
+            length = Math.min(length, startOfUnfinished(secret, unfinished));
+        }
+        while (length > 0 && hidden.get(length - 1) && hidden.get(length)) {
+            length--;
+        }
+        return length;
+    }
+
+    /** Where the text ends in the first part of this secret; its length if it does not. */
+    private int startOfUnfinished(String secret, String text) {
+        boolean mayBeEncoded = secret.length() <= MAX_ENCODED_LENGTH && (text.contains("%") || text.contains("+"));
+        Optional<Matcher> encoded = mayBeEncoded
+                ? Optional.of(encodings
+                        .computeIfAbsent(secret, Redactor::percentEncoded)
+                        .matcher(text))
+                : Optional.empty();
+        int longest = secret.length() * (mayBeEncoded ? MAX_ESCAPE_LENGTH : 1);
+        for (int start = Math.max(0, text.length() - longest); start < text.length(); start++) {
+            int rest = text.length() - start;
+            if ((rest < secret.length() && text.regionMatches(start, secret, 0, rest))
+                    || (encoded.isPresent()
+                            && !encoded.get().region(start, text.length()).lookingAt()
+                            && encoded.get().hitEnd())) {
+                return start;
+            }
+        }
+        return text.length();
+    }
+
     /** Marks all secrets before any is replaced, because they may overlap. */
     private BitSet findSecrets(String text) {
         for (Secret credential : credentials) {
@@ -107,14 +157,37 @@ public final class Redactor {
 
     /** A command for display. Unlike in output, short secrets and values that only might be secret are hidden too. */
     public List<String> command(List<String> arguments) {
+        BitSet hidden = findSecrets(String.join(" ", arguments));
+        hidden.or(likelySecrets(arguments));
+        return eachArgument(arguments, hidden, this::restoreReferences);
+    }
+
+    /** A command as written in a file, before its variables are replaced. Hides what looks like a secret. */
+    static List<String> writtenCommand(List<String> arguments) {
         String line = String.join(" ", arguments);
-        BitSet hidden = findSecrets(line);
+        BitSet hidden = likelySecrets(arguments);
+        SecretRules.urlPasswords(line).forEach(span -> hidden.set(span.start(), span.end()));
+        REFERENCE.matcher(line).results().forEach(match -> hidden.clear(match.start(), match.end()));
+        return eachArgument(arguments, hidden, Redactor::mask);
+    }
+
+    private static BitSet likelySecrets(List<String> arguments) {
+        BitSet hidden = new BitSet();
         SecretRules.spansInCommand(arguments).forEach(span -> hidden.set(span.start(), span.end()));
-        POSSIBLE_LOGIN.matcher(line).results().forEach(match -> hidden.set(match.start(), match.end()));
+        POSSIBLE_LOGIN
+                .matcher(String.join(" ", arguments))
+                .results()
+                .forEach(match -> hidden.set(match.start(), match.end()));
+        return hidden;
+    }
+
+    /** @param hidden positions in the arguments joined by single spaces */
+    private static List<String> eachArgument(
+            List<String> arguments, BitSet hidden, BiFunction<String, BitSet, String> show) {
         List<String> shown = new ArrayList<>();
         int start = 0;
         for (String argument : arguments) {
-            shown.add(restoreReferences(argument, hidden.get(start, start + argument.length())));
+            shown.add(show.apply(argument, hidden.get(start, start + argument.length())));
             start += argument.length() + 1;
         }
         return shown;

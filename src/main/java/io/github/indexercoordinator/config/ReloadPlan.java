@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config;
 import io.github.indexercoordinator.config.Configuration.LockSettings;
 import io.github.indexercoordinator.config.Configuration.LogSettings;
 import io.github.indexercoordinator.config.EffectiveSettings.Setting;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,10 +36,12 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
     /**
      * Compares the two configurations.
      *
-     * @throws ConfigurationException if a file has become empty, or its leases are too short for the active store timeouts
+     * @throws ConfigurationException if a file has become empty, a directory of included files is missing, or the
+     *     leases are too short for the active store timeouts
      */
     public static ReloadPlan of(Configuration active, Configuration loaded) throws ConfigurationException {
         refuseEmptiedFiles(active.settings(), loaded.settings());
+        refuseMissingDirectories(active.settings(), loaded.settings());
         Map<String, Setting> settings = new HashMap<>(loaded.settings().byPath());
         List<String> restartRequired = new ArrayList<>();
         active.settings().byPath().forEach((path, setting) -> {
@@ -67,7 +70,8 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                         new EffectiveSettings(
                                 loaded.settings().sources(),
                                 settings,
-                                loaded.settings().references())),
+                                loaded.settings().references(),
+                                loaded.settings().missingIncludes())),
                 restartRequired);
     }
 
@@ -86,6 +90,19 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                 boolean main = file.equals(loaded.sources().get(0));
                 throw new ConfigurationException(List.of(file.path() + ": is empty; "
                         + (main ? "restore" : "restore or delete") + " it and reload again"));
+            }
+        }
+    }
+
+    /** A deployment may be replacing the directory, or its mount may be gone. That must not remove its jobs. */
+    private static void refuseMissingDirectories(EffectiveSettings active, EffectiveSettings loaded)
+            throws ConfigurationException {
+        for (Path directory : loaded.missingIncludes()) {
+            if (active.files().stream()
+                    .skip(1)
+                    .anyMatch(file -> file.normalize().startsWith(directory.normalize()))) {
+                throw new ConfigurationException(List.of("include: the directory " + directory + " no longer exists;"
+                        + " restore it, or remove its entry from include to remove its jobs, and reload again"));
             }
         }
     }

@@ -3,12 +3,14 @@ package io.github.indexercoordinator.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Splits the line of {@code sh -c LINE} into its simple commands. Accurate enough for warnings, not for execution. */
 final class ShellLine {
     private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh");
+    private static final Pattern OPTION = Pattern.compile("[-+][A-Za-z]+|--[a-z-]*");
     private static final Pattern TOKEN = Pattern.compile(
             "#[^\\n]*+"
                     + "|(?<redirection>[0-9&]?[<>]++&?\\h*+)?+"
@@ -22,14 +24,39 @@ final class ShellLine {
 
     /** The line that a command passes to a shell, also behind a prefix such as {@code nice}. */
     static Optional<String> in(List<String> command) {
+        OptionalInt index = indexIn(command);
+        return index.isPresent() ? Optional.of(command.get(index.getAsInt())) : Optional.empty();
+    }
+
+    /** The position of that line: the first word that follows a shell's options, if they include {@code -c}. */
+    static OptionalInt indexIn(List<String> command) {
         boolean shell = false;
-        for (int i = 0; i + 1 < command.size(); i++) {
-            shell |= SHELL.matcher(command.get(i)).matches();
-            if (shell && command.get(i).matches("-[a-z]*c[a-z]*")) {
-                return Optional.of(command.get(i + 1));
+        boolean takesLine = false;
+        for (int i = 0; i < command.size(); i++) {
+            String word = command.get(i);
+            if (shell && OPTION.matcher(word).matches()) {
+                takesLine |= word.matches("-[a-z]*c[a-z]*");
+                i += word.matches("[-+][a-z]*[oO]") ? 1 : 0; // as in -o pipefail
+            } else if (takesLine) {
+                return OptionalInt.of(i);
+            } else {
+                // su and runuser take the shell as an option, and the user's name may follow it.
+                shell = SHELL.matcher(word).matches() || (shell && command.contains("-s"));
             }
         }
-        return Optional.empty();
+        return OptionalInt.empty();
+    }
+
+    /** The position of a {@code #} that follows a command and starts a word, as in {@code --channel #ops}. */
+    static OptionalInt accidentalComment(String line) {
+        boolean afterWord = false;
+        for (Matcher token = TOKEN.matcher(line); token.find(); ) {
+            if (afterWord && token.group().matches("#\\w.*")) {
+                return OptionalInt.of(token.start());
+            }
+            afterWord = token.group("word") != null;
+        }
+        return OptionalInt.empty();
     }
 
     /** Whether the shell exits right after it has started a command with {@code &}. */

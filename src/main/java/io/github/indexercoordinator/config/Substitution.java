@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +15,7 @@ final class Substitution {
             Pattern.compile("\\$\\$\\{|\\$\\{(?:(?<name>[A-Za-z_][A-Za-z0-9_]*)(?::-(?<default>[^}]*))?})?");
 
     private final Map<String, String> environment;
-    private final List<Reference> references = new ArrayList<>();
+    private final Map<String, List<Reference>> byPath = new LinkedHashMap<>();
 
     /**
      * One use of a variable.
@@ -45,22 +46,24 @@ final class Substitution {
 
     /** Records references that were replaced in a different file as references of the key with this path. */
     void adopt(List<Reference> others, String path) {
-        others.forEach(other -> references.add(new Reference(path, other.name(), other.value(), other.resolved())));
+        others.forEach(other -> add(new Reference(path, other.name(), other.value(), other.resolved())));
+    }
+
+    private void add(Reference reference) {
+        byPath.computeIfAbsent(reference.path(), first -> new ArrayList<>()).add(reference);
     }
 
     List<Reference> references() {
-        return List.copyOf(references);
+        return byPath.values().stream().flatMap(List::stream).toList();
     }
 
     List<Reference> referencesIn(String path) {
-        return references.stream()
-                .filter(reference -> reference.path().equals(path))
-                .toList();
+        return List.copyOf(byPath.getOrDefault(path, List.of()));
     }
 
     /** The names of all referenced variables. */
     Set<String> used() {
-        return references.stream().map(Reference::name).collect(Collectors.toSet());
+        return references().stream().map(Reference::name).collect(Collectors.toSet());
     }
 
     private String value(String path, Matcher reference) throws UnfitException {
@@ -77,7 +80,7 @@ final class Substitution {
         if (value.isEmpty() && fallback != null && SecretRules.isSecretName(name)) {
             value = fallback;
         }
-        references.add(new Reference(path, name, new Secret(value), resolved));
+        add(new Reference(path, name, new Secret(value), resolved));
         if (!resolved) {
             return reference.group();
         }

@@ -45,7 +45,7 @@ final class Types {
     /** A duration, or the word {@code auto}, which is read as empty. */
     static ValueType<Optional<Duration>> durationOrAutomatic() {
         return ValueType.scalar(
-                text -> text.equals("auto") ? Optional.empty() : Optional.of(Durations.read(text)),
+                text -> text.equalsIgnoreCase("auto") ? Optional.empty() : Optional.of(Durations.read(text)),
                 value -> value.map(Durations::show).orElse("auto"));
     }
 

@@ -29,25 +29,19 @@ final class YamlParser {
 
     /** The root node; a null scalar if the text is empty. */
     static Node parse(String text, Place file) throws UnfitException {
-        StringBuilder yaml = new StringBuilder(text);
-        while (true) {
-            try {
-                return compose(yaml.toString(), file);
-            } catch (MarkedYAMLException e) {
-                if (!replaceSeparatorTab(yaml, e.getProblemMark())) {
-                    rejectPasteArtifacts(text, file);
-                    throw new UnfitException(place(file, e.getProblemMark()), "invalid YAML: " + explain(e));
-                }
-            } catch (ReaderException e) {
-                throw new UnfitException(
-                        lineAt(file, text, Math.max(0, text.indexOf(e.getCodePoint()))),
-                        "invalid YAML: remove the control character U+%04X".formatted(e.getCodePoint()));
-            } catch (NumberFormatException quotesTheText) {
-                throw new UnfitException(
-                        file, "invalid YAML: a \\U escape sequence is out of range; use single quotes");
-            } catch (YAMLException e) {
-                throw new UnfitException(file, "invalid YAML: too many aliases or levels of nesting");
-            }
+        try {
+            return compose(SeparatorTabs.replace(text), file);
+        } catch (MarkedYAMLException e) {
+            rejectPasteArtifacts(text, file);
+            throw new UnfitException(place(file, e.getProblemMark()), "invalid YAML: " + explain(e));
+        } catch (ReaderException e) {
+            throw new UnfitException(
+                    lineAt(file, text, Math.max(0, text.indexOf(e.getCodePoint()))),
+                    "invalid YAML: remove the control character U+%04X".formatted(e.getCodePoint()));
+        } catch (NumberFormatException quotesTheText) {
+            throw new UnfitException(file, "invalid YAML: a \\U escape sequence is out of range; use single quotes");
+        } catch (YAMLException e) {
+            throw new UnfitException(file, "invalid YAML: too many aliases or levels of nesting");
         }
     }
 
@@ -87,21 +81,6 @@ final class YamlParser {
         return root;
     }
 
-    /** YAML allows tabs everywhere except as indentation, but the library rejects some of them. */
-    private static boolean replaceSeparatorTab(StringBuilder yaml, @Nullable Mark mark) {
-        int at = mark == null ? yaml.length() : yaml.offsetByCodePoints(0, mark.getIndex());
-        if (at >= yaml.length() || yaml.charAt(at) != '\t') {
-            return false;
-        }
-        String before = yaml.substring(yaml.lastIndexOf("\n", at) + 1, at);
-        String after = yaml.substring(at).lines().findFirst().orElse("").strip();
-        if (before.isBlank() && !after.isEmpty() && !after.startsWith("#")) {
-            return false;
-        }
-        yaml.setCharAt(at, ' ');
-        return true;
-    }
-
     private static String explain(MarkedYAMLException e) {
         String problem = String.valueOf(e.getProblem());
         if (problem.contains("(TAB)")) {
@@ -121,6 +100,10 @@ final class YamlParser {
         }
         if (problem.endsWith("but got {")) {
             return "inside brackets or braces, a value that contains { or ${ needs quotes";
+        }
+        if (problem.matches("expected ',' or .*, but got [?:\\[]")) {
+            return "inside brackets or braces, a value that contains " + problem.charAt(problem.length() - 1)
+                    + " needs quotes, as in [curl, \"http://host/path?a=1\"]";
         }
         Mark start = e.getContextMark();
         return problem.replaceFirst("(?s),? but found (?!'<).*", "")

@@ -4,12 +4,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Walks the YAML text along the schema. Nothing is constructed, and never deeper than the schema, so neither tags nor
@@ -21,6 +23,7 @@ final class YamlSource {
     private final Faults faults;
     private final Purpose purpose;
     private boolean included;
+    private List<String> fileLines = List.of();
 
     YamlSource(Document document, Substitution substitution, Faults faults, Purpose purpose) {
         this.document = document;
@@ -30,6 +33,7 @@ final class YamlSource {
     }
 
     void read(String text) {
+        fileLines = text.lines().toList();
         try {
             section(YamlParser.parse(text, document.file()), "", "");
         } catch (UnfitException e) {
@@ -151,9 +155,20 @@ final class YamlSource {
         } catch (UnfitException e) {
             faults.add(place, path, e);
         }
-        if (form == ValueType.Form.JSON_LIST && YamlValues.splitsAnOption(node)) {
-            faults.warn(place, path, "YAML splits an option such as --stores=1,2 at each comma; put it in quotes");
+        if (form == ValueType.Form.JSON_LIST) {
+            checkSpelling(node, path, place);
+        } else if (key.equals(Schema.NOTIFY_TARGETS) && node instanceof SequenceNode targets) {
+            targets.getValue().stream()
+                    .flatMap(target -> target instanceof MappingNode map ? map.getValue().stream() : Stream.empty())
+                    .filter(entry -> entry.getKeyNode() instanceof ScalarNode name
+                            && name.getValue().equalsIgnoreCase("command"))
+                    .forEach(entry -> checkSpelling(
+                            entry.getValueNode(), path, place(entry.getKeyNode().getStartMark())));
         }
+    }
+
+    private void checkSpelling(Node command, String path, Place place) {
+        CommandSpelling.warning(command, fileLines).ifPresent(warning -> faults.warn(place, path, warning));
     }
 
     /** Reports unset variables and returns whether there are none. */

@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -103,17 +102,6 @@ record YamlValues(Place file, ValueType.ScalarReading<String> substitution) {
         if (entries.putIfAbsent(name, value) != null) {
             throw new UnfitException(Types.quote(name) + " is given twice");
         }
-    }
-
-    /** Whether a list contains an option such as {@code --stores=1,2}, which YAML splits at the comma. */
-    static boolean splitsAnOption(Node node) {
-        List<Node> items = node instanceof SequenceNode sequence ? sequence.getValue() : List.of();
-        return IntStream.range(1, items.size())
-                .anyMatch(i -> items.get(i - 1) instanceof ScalarNode option
-                        && isPlain(option)
-                        && option.getValue().matches("-.*=.+")
-                        && items.get(i).getStartMark().getIndex()
-                                == option.getEndMark().getIndex() + 1);
     }
 
     static boolean isNull(Node node) {

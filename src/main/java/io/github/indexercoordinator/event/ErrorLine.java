@@ -17,7 +17,8 @@ public final class ErrorLine {
 
     /** The last line that names an error, or else the last line. Empty if there is no output. */
     public static String of(String output) {
-        List<String> lines = Arrays.stream(PrintableText.withoutColors(output).split("\n"))
+        List<String> lines = Arrays.stream(PrintableText.withoutColors(ShortOutput.overwritten(output))
+                        .split("\n"))
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !TRACE.matcher(line).find())
                 .toList();

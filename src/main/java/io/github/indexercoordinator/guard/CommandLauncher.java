@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface CommandLauncher {
     /**
-     * Starts a command. Blocks for the few milliseconds that starting a process takes.
+     * Starts a command. Usually blocks for a few milliseconds, but for many seconds if a file system hangs.
      *
      * @param command the command to start
      * @param first the initial deadlines; nothing is started if they have passed
@@ -17,6 +17,29 @@ public interface CommandLauncher {
      */
     GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output)
             throws CommandStartException;
+
+    /**
+     * Starts a command without waiting for the file system. A node uses this, so that a hung mount delays no heartbeat.
+     *
+     * @param command the command to start
+     * @param first the initial deadlines; nothing is started if they have passed
+     * @param output receives each line of output, on a separate thread
+     * @return the command, whose {@link GuardedProcess#ended} fails with a {@link CommandStartException} if it was not
+     *     started and never will be
+     * @throws CommandStartException if that is known at once
+     */
+    default GuardedProcess launchInBackground(GuardedCommand command, GuardTerm first, Consumer<String> output)
+            throws CommandStartException {
+        return launch(command, first, output);
+    }
+
+    /**
+     * Checks whether this host can start a command that keeps this process's streams. Blocks, and starts no command.
+     *
+     * @param command the program and its arguments
+     * @throws CommandStartException if the guard could not be started
+     */
+    default void checkHost(List<String> command) throws CommandStartException {}
 
     /**
      * Describes how another process on this host starts the command under a guard. That guard reads from file

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import io.github.indexercoordinator.config.FileAccess;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -40,6 +41,11 @@ final class FifoChannel implements AutoCloseable {
 
     /** @throws IOException if they could not be made; nothing is left behind */
     static FifoChannel open() throws IOException {
+        return FileAccess.to("the temporary directory " + configuredDirectory())
+                .call(FifoChannel::create, FifoChannel::discard);
+    }
+
+    private static FifoChannel create() throws IOException {
         Path directory = createDirectory();
         try {
             return new FifoChannel(directory);
@@ -50,10 +56,14 @@ final class FifoChannel implements AutoCloseable {
     }
 
     /** The JVM ignores TMPDIR. An explicit java.io.tmpdir takes precedence over it. */
-    static Path temporaryDirectory() {
-        String configured = System.getProperty("java.io.tmpdir");
+    private static String configuredDirectory() {
+        String property = System.getProperty("java.io.tmpdir");
         String variable = System.getenv().getOrDefault("TMPDIR", "");
-        return Path.of(configured.equals("/tmp") && new File(variable).isDirectory() ? variable : configured);
+        return property.equals("/tmp") && !variable.isEmpty() ? variable : property;
+    }
+
+    private static Path temporaryDirectory() {
+        return Path.of(new File(configuredDirectory()).isDirectory() ? configuredDirectory() : "/tmp");
     }
 
     private static Path createDirectory() throws IOException {
@@ -92,11 +102,22 @@ final class FifoChannel implements AutoCloseable {
         remove(directory);
     }
 
+    /** Closes a channel that no guard has used. */
+    void discard() {
+        try (control;
+                words) {
+            close();
+        } catch (IOException e) {
+            log.debug("cannot close a FIFO: {}", e.getMessage());
+        }
+    }
+
     private static void makeFifos(String... paths) throws IOException {
         try {
             Process mkfifo = new ProcessBuilder(GuardTools.locate("mkfifo"), "-m", "600", paths[0], paths[1]).start();
             if (!mkfifo.waitFor(PATIENCE_S, TimeUnit.SECONDS) || mkfifo.exitValue() != 0) {
-                throw new IOException("mkfifo cannot create " + String.join(", ", paths));
+                throw new IOException("mkfifo cannot create " + String.join(", ", paths)
+                        + "; set TMPDIR to a local directory with free space");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.guard;
 
 import io.github.indexercoordinator.config.CallerLocale;
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.JarText;
 import io.github.indexercoordinator.config.NodeVariables;
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
@@ -9,14 +10,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +39,13 @@ public final class GuardLauncher implements CommandLauncher {
     private static final String RUN_ID = "INDEXER_RUN_ID";
     private static final String SCRIPT = JarText.read("/guard/guard.sh");
 
+    /** Many jobs can be due in the same second. Starting all at once would slow each start down to its time limit. */
+    private static final int STARTS_AT_ONCE = 8;
+
+    private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
+
+    private final ThreadPoolExecutor turns = new ThreadPoolExecutor(
+            STARTS_AT_ONCE, STARTS_AT_ONCE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), GuardLauncher::daemon);
     private final GuardTools tools;
     private final RunCgroups cgroups;
     private final Path proc;
@@ -45,6 +58,7 @@ public final class GuardLauncher implements CommandLauncher {
         this.proc = proc;
         this.clock = clock;
         this.threads = Executors.newCachedThreadPool(GuardLauncher::daemon);
+        turns.allowCoreThreadTimeOut(true);
     }
 
     /**
@@ -60,20 +74,68 @@ public final class GuardLauncher implements CommandLauncher {
     @Override
     public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output)
             throws CommandStartException {
-        checkEncoding(command);
-        checkDirectory(command);
+        return launch(command, new BackgroundStart(command, first), output);
+    }
+
+    @Override
+    public GuardedProcess launchInBackground(GuardedCommand command, GuardTerm first, Consumer<String> output) {
+        BackgroundStart start = new BackgroundStart(command, first);
+        // A slow start gives up its turn, so that a hung mount does not hold up the jobs behind it.
+        turns.execute(() -> CompletableFuture.runAsync(() -> launchAndReport(command, start, output), threads)
+                .completeOnTimeout(null, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS)
+                .join());
+        return start;
+    }
+
+    private void launchAndReport(GuardedCommand command, BackgroundStart start, Consumer<String> output) {
+        try {
+            start.started(launch(command, start, output));
+        } catch (CommandStartException notStarted) {
+            start.failed(notStarted);
+        } catch (RuntimeException | Error unexpected) {
+            // Out of threads or memory, for example. A process may exist, and nothing would report its exit.
+            start.failed(new UnprovenEndException("cannot start the command: " + unexpected));
+        }
+    }
+
+    @Override
+    public void checkHost(List<String> command) throws CommandStartException {
+        checkEncoding(command.toString());
+        try {
+            FifoChannel.open().discard();
+        } catch (IOException e) {
+            throw new CommandStartException("cannot start a guard on this server: " + e.getMessage(), e);
+        }
+    }
+
+    private GuardedRun launch(GuardedCommand command, BackgroundStart start, Consumer<String> output)
+            throws CommandStartException {
+        checkEncoding(command.command() + " " + command.environment());
+        if (command.directory().isPresent()) {
+            checkFiles(command, command.directory().get());
+        }
         Optional<Path> cgroup = cgroups.create(command.runId());
         String mark = mark();
         // A command that keeps our own standard streams leaves none to the guard.
         try (@Nullable FifoChannel fifos = command.streams() == Streams.CAPTURED ? null : FifoChannel.open()) {
-            Process guard = start(command, mark, cgroup, fifos);
+            Process guard = FileAccess.to(
+                            command.directory().map(Path::toString).orElse("the working directory"))
+                    .within(GuardedRun.START_LIMIT)
+                    .call(() -> start(command, mark, cgroup, fifos), Process::destroyForcibly);
             if (fifos != null) {
                 // A guard that dies before it has opened its ends would leave us listening for ever.
                 var unused = guard.onExit().thenRun(fifos::close);
             }
             RunProcesses processes = new RunProcesses(proc, mark, cgroup, clock);
             ControlLines control = new ControlLines(fifos == null ? guard.getOutputStream() : fifos.control(), threads);
-            GuardedRun run = new GuardedRun(command, first, guard, control, processes, clock, threads);
+            GuardedRun run;
+            try {
+                run = start.admit(term -> new GuardedRun(command, term, guard, control, processes, clock, threads));
+            } catch (CommandStartException stopped) {
+                guard.destroyForcibly();
+                cgroup.ifPresent(RunCgroups::remove);
+                throw stopped;
+            }
             begin(run, guard, fifos == null ? guard.getInputStream() : fifos.words(), output);
             return run;
         } catch (IOException e) {
@@ -179,18 +241,30 @@ public final class GuardLauncher implements CommandLauncher {
         });
     }
 
-    private static void checkEncoding(GuardedCommand command) throws CommandStartException {
-        if (!NativeText.survives(command.command() + " " + command.environment())) {
+    private static void checkEncoding(String text) throws CommandStartException {
+        if (!NativeText.survives(text)) {
             throw new CommandStartException(NativeText.refusal("the command or its environment"));
         }
     }
 
-    private static void checkDirectory(GuardedCommand command) throws CommandStartException {
-        Optional<Path> unusable = command.directory().filter(directory -> !Files.isDirectory(directory));
-        if (unusable.isPresent()) {
-            throw new CommandStartException("the working directory " + unusable.get()
-                    + (Files.exists(unusable.get()) ? " is not a directory" : " does not exist")
-                    + "; create it, or correct \"directory\"");
+    /** A missing program is left to the guard, which reports it as a shell does. */
+    private static void checkFiles(GuardedCommand command, Path directory) throws CommandStartException {
+        String program = command.command().get(0);
+        String searchPath = command.environment().getOrDefault("PATH", GuardTools.searchPath());
+        try {
+            if (!FileAccess.to(directory).call(() -> Files.isDirectory(directory))) {
+                throw new CommandStartException("the working directory " + directory
+                        + (FileAccess.to(directory).call(() -> Files.exists(directory))
+                                ? " is not a directory"
+                                : " does not exist")
+                        + "; create it, or correct \"directory\"");
+            }
+            // Reads the file too, because a hung mount can still answer from its cache of attributes.
+            var unused = ProgramFiles.accessTo(program, searchPath, directory)
+                    .call(() ->
+                            ProgramFiles.find(program, searchPath, directory).map(ProgramFiles::firstBytes));
+        } catch (FileAccess.NoResponseException hung) {
+            throw new CommandStartException(String.valueOf(hung.getMessage()), hung);
         }
     }
 

@@ -49,8 +49,8 @@ public interface GuardedProcess {
     /**
      * Reports the end of the run.
      *
-     * @return completes when all of its processes have exited. Fails if that cannot be confirmed; the lease must then
-     *     be left to expire.
+     * @return completes when all of its processes have exited. Fails with a {@link CommandStartException} if nothing
+     *     was started. After any other failure, the exit is unconfirmed and the lease must be left to expire.
      */
     Future<Ending> ended();
 

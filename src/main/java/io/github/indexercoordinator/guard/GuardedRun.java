@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * is gone without it, ends the run by itself and looks for what is left.
  */
 final class GuardedRun implements GuardedProcess {
+    /** Starting a process can take seconds on an overloaded server. */
+    static final Duration START_LIMIT = Duration.ofSeconds(30);
+
     /** How much longer than it should take we wait for the guard. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -78,7 +82,7 @@ final class GuardedRun implements GuardedProcess {
      * @throws CommandStartException if it has not, and nothing is alive
      */
     void begin(InputStream words, Consumer<String> output) throws CommandStartException {
-        control.until(term);
+        look();
         threads.execute(() -> listen(words));
         if (command.streams() == GuardedCommand.Streams.CAPTURED) {
             threads.execute(() -> readOutput(output));
@@ -205,10 +209,26 @@ final class GuardedRun implements GuardedProcess {
     }
 
     private void readOutput(Consumer<String> output) {
-        new OutputLines(line -> {
-                    if (!ended.future().isComplete()) {
-                        output.accept(line);
-                        lineDelivered.set(true);
+        OutputLines.Receiver receiver = OutputLines.Receiver.of(output);
+        new OutputLines(new OutputLines.Receiver() {
+                    @Override
+                    public void accept(String line) {
+                        if (!ended.future().isComplete()) {
+                            receiver.accept(line);
+                            lineDelivered.set(true);
+                        }
+                    }
+
+                    @Override
+                    public void unfinished(String line) {
+                        if (!ended.future().isComplete()) {
+                            receiver.unfinished(line);
+                        }
+                    }
+
+                    @Override
+                    public int maskableLength(String unfinished) {
+                        return receiver.maskableLength(unfinished);
                     }
                 })
                 .drain(guard.getErrorStream());
@@ -224,13 +244,14 @@ final class GuardedRun implements GuardedProcess {
         }
     }
 
-    /** The command has closed its output, so it has probably ended: any line makes the guard look at once. */
+    /** Sends the current deadlines. Any line also makes the guard check at once whether the command has exited. */
     private synchronized void look() {
         control.until(term);
     }
 
     private void awaitStart() throws CommandStartException {
-        Duration limit = term.stopAt().minus(clock.now()).plus(PATIENCE);
+        Duration limit =
+                Collections.min(List.of(START_LIMIT, stopAt().minus(clock.now()).plus(PATIENCE)));
         String word = "";
         try {
             word = firstWord.get(Math.max(0, limit.toMillis()), TimeUnit.MILLISECONDS);
@@ -244,9 +265,20 @@ final class GuardedRun implements GuardedProcess {
             throw CommandStartException.mishap(
                     "run " + command.runId() + " was not started: its lease was about to expire");
         }
+        if (word.isEmpty() && limit.equals(START_LIMIT) && ended.future().succeeded()) {
+            // The shell reads its working directory when it starts.
+            throw new CommandStartException("the guard did not start within " + limit.toSeconds() + " s; check the load"
+                    + command.directory()
+                            .map(directory -> ", and the mount of " + directory)
+                            .orElse(""));
+        }
         if (!word.equals("started") && ended.future().succeeded()) {
             throw CommandStartException.mishap("the guard of run " + command.runId() + " did not start its command");
         }
+    }
+
+    private synchronized Duration stopAt() {
+        return term.stopAt();
     }
 
     private synchronized Duration killBy() {

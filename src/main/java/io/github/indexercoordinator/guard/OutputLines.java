@@ -17,14 +17,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class OutputLines {
     private static final int MARGIN = 512;
-    private static final List<String> DELIMITERS = List.of(" ", "\t", "\"", "'", ",");
+    private static final List<String> DELIMITERS = List.of("\r", " ", "\t", "\"", "'", ",");
     private static final Logger log = LoggerFactory.getLogger(OutputLines.class);
 
-    private final Consumer<String> lines;
+    private final Receiver lines;
     private final StringBuilder line = new StringBuilder();
 
+    /** A consumer of lines that also follows a line while it is being printed. */
+    public interface Receiver extends Consumer<String> {
+        /** Receives all that was printed since the last line, whenever that grows. */
+        default void unfinished(String line) {}
+
+        /** How much of an unfinished line can be delivered as a piece without cutting a secret in two. */
+        default int maskableLength(String unfinished) {
+            return unfinished.length();
+        }
+
+        /** The consumer itself if it is a receiver; otherwise one that passes it only whole lines. */
+        static Receiver of(Consumer<String> lines) {
+            return lines instanceof Receiver receiver ? receiver : lines::accept;
+        }
+    }
+
     public OutputLines(Consumer<String> lines) {
-        this.lines = lines;
+        this.lines = Receiver.of(lines);
     }
 
     /** Delivers a text as complete lines. */
@@ -39,6 +55,9 @@ public final class OutputLines {
         try (Reader reader = new InputStreamReader(stream, StandardCharsets.UTF_8)) {
             for (int length = reader.read(buffer); length >= 0; length = reader.read(buffer)) {
                 take(buffer, length);
+                if (!line.isEmpty()) {
+                    lines.unfinished(line.toString());
+                }
             }
         } catch (IOException e) {
             log.debug("The output of a command ended: {}", e.getMessage());
@@ -61,13 +80,15 @@ public final class OutputLines {
 
     private void cut() {
         if (line.length() > Limits.LINE_CHARACTERS) {
-            int end = endOfPiece();
+            int preferred = endOfPiece();
+            int maskable = lines.maskableLength(line.substring(0, preferred));
+            int end = maskable > 0 ? maskable : preferred;
             // The two halves of a character outside the basic plane stay together.
             deliver(Character.isHighSurrogate(line.charAt(end - 1)) ? end - 1 : end);
         }
     }
 
-    /** Prefers a nearby delimiter, because a secret that is cut in two is masked in neither piece. */
+    /** Prefers a nearby delimiter, so that words and the updates of a progress bar stay whole. */
     private int endOfPiece() {
         for (String delimiter : DELIMITERS) {
             int at = line.lastIndexOf(delimiter, Limits.LINE_CHARACTERS - 1);

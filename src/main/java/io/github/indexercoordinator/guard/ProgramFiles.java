@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import io.github.indexercoordinator.config.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -39,11 +40,23 @@ public final class ProgramFiles {
 
     /** Whether the file is a script whose interpreter line ends in CRLF, which the kernel reads as part of a name. */
     public static boolean hasWindowsLineEndings(Path file) {
+        return firstBytes(file).matches("(?s)#![^\n]*\r\n.*");
+    }
+
+    /** Empty if the file is unreadable. */
+    static String firstBytes(Path file) {
         try (InputStream content = Files.newInputStream(file)) {
-            String start = new String(content.readNBytes(LONGEST_INTERPRETER_LINE), StandardCharsets.ISO_8859_1);
-            return start.matches("(?s)#![^\n]*\r\n.*");
+            return new String(content.readNBytes(LONGEST_INTERPRETER_LINE), StandardCharsets.ISO_8859_1);
         } catch (IOException unreadable) {
-            return false;
+            return "";
         }
+    }
+
+    /** Limits the time to find and read a program, and names the places that may hang. */
+    public static FileAccess accessTo(String program, String searchPath, Path directory) {
+        if (program.contains("/")) {
+            return FileAccess.to(program.startsWith("/") ? program : directory + "/" + program);
+        }
+        return FileAccess.to("the program " + program + " or a directory of its PATH (" + searchPath + ")");
     }
 }

@@ -125,7 +125,7 @@ final class LeasedWork implements Lease.Listener {
             process = null;
             if (ending.succeeded()) {
                 exited(ending.result());
-            } else {
+            } else if (!(ending.cause() instanceof CommandStartException)) {
                 lease.letExpire();
             }
             exit.handle(ending);

@@ -11,8 +11,18 @@ import java.util.Optional;
  * @param next how many lines there are, to go on from
  * @param text the lines, each with its newline
  * @param silence how long ago the last line came, or the run began; empty: nobody knows any more
+ * @param unfinished what a running command has printed after its last newline; a later part has it as a whole line
  */
-public record OutputPart(long from, long next, String text, Optional<Duration> silence) {
+public record OutputPart(long from, long next, String text, Optional<Duration> silence, String unfinished) {
+    public OutputPart(long from, long next, String text, Optional<Duration> silence) {
+        this(from, next, text, silence, "");
+    }
+
+    /** The same part with a different unfinished line. */
+    OutputPart withUnfinished(String line) {
+        return new OutputPart(from, next, text, silence, line);
+    }
+
     /** All that is known of an output that gets no longer. */
     public static OutputPart whole(String text) {
         return new OutputPart(0, text.lines().count(), text, Optional.empty());
@@ -20,8 +30,9 @@ public record OutputPart(long from, long next, String text, Optional<Duration> s
 
     /** The same for a node's answer. */
     public JsonObject json() {
-        return JsonObject.of("from", from, "next", next, "text", text)
+        JsonObject json = JsonObject.of("from", from, "next", next, "text", text)
                 .put("silentMs", silence.map(Duration::toMillis).orElse(null));
+        return unfinished.isEmpty() ? json : json.put("unfinished", unfinished);
     }
 
     /** Reads it again; anybody may write such answers. */
@@ -30,6 +41,7 @@ public record OutputPart(long from, long next, String text, Optional<Duration> s
                 json.getLong("from", 0L),
                 json.getLong("next", 0L),
                 json.getString("text", ""),
-                Optional.ofNullable(json.getLong("silentMs")).map(Duration::ofMillis));
+                Optional.ofNullable(json.getLong("silentMs")).map(Duration::ofMillis),
+                json.getString("unfinished", ""));
     }
 }

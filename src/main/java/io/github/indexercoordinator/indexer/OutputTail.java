@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.event.ShortOutput;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -9,8 +10,8 @@ import java.util.stream.Collectors;
 
 /** The last lines of a command's output, within a number of bytes. Safe for several threads. */
 public final class OutputTail {
-    /** For the sign that it goes on, the end of the line, and a character that was cut in two. */
-    private static final int ROOM = 8;
+
+    private static final int MAX_BYTES_PER_CHARACTER = 3;
 
     private final int limit;
     private final Deque<String> lines = new ArrayDeque<>();
@@ -22,7 +23,7 @@ public final class OutputTail {
     }
 
     public synchronized void add(String line) {
-        String kept = size(line) > limit ? beginning(line) : line;
+        String kept = size(line) > limit ? shortened(line) : line;
         lines.addLast(kept);
         added++;
         bytes += size(kept);
@@ -50,11 +51,13 @@ public final class OutputTail {
         return new OutputPart(from, added, text, Optional.of(silence));
     }
 
-    /** There stands what is wrong, before the statement that has failed. */
-    private String beginning(String line) {
-        byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
-        String cut = new String(bytes, 0, Math.max(0, limit - ROOM), StandardCharsets.UTF_8);
-        return cut.replaceFirst("\\uFFFD$", "") + "…";
+    private String shortened(String line) {
+        String kept = ShortOutput.line(line, limit);
+        for (int length = limit; length > 0 && size(kept) > limit; ) {
+            length -= Math.max(1, (size(kept) - limit) / MAX_BYTES_PER_CHARACTER);
+            kept = ShortOutput.line(line, length);
+        }
+        return kept;
     }
 
     private static int size(String line) {

@@ -5,10 +5,12 @@ import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.NativeText;
+import io.github.indexercoordinator.guard.OutputLines;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
@@ -180,7 +182,7 @@ final class Run implements Lease.Listener {
     }
 
     private void launch(List<String> words) {
-        work.launch(term -> resources.launcher().launch(command(words), term, this::output))
+        work.launch(term -> resources.launcher().launchInBackground(command(words), term, new Output()))
                 .onComplete(ending -> {
                     if (ending.succeeded()) {
                         ended(ending.result());
@@ -393,20 +395,36 @@ final class Run implements Lease.Listener {
         return LOG.atError().addKeyValue("indexer", settings.id()).addKeyValue("run", start.id());
     }
 
-    private void output(String line) {
-        String masked = resources.mask().apply(line);
-        keep(masked);
-        plan.heard(line);
-        if (resources.outputs().logged()) {
-            LOG.atInfo()
-                    .addKeyValue("indexer", settings.id())
-                    .addKeyValue("run", start.id())
-                    .log(masked);
+    /** Masks and distributes a command's output. Called on the thread that reads it. */
+    private final class Output implements OutputLines.Receiver {
+        @Override
+        public void accept(String line) {
+            String masked = resources.mask().apply(line);
+            keep(masked);
+            plan.heard(line);
+            if (resources.outputs().logged()) {
+                LOG.atInfo()
+                        .addKeyValue("indexer", settings.id())
+                        .addKeyValue("run", start.id())
+                        .log(masked);
+            }
+        }
+
+        @Override
+        public void unfinished(String line) {
+            resources
+                    .outputs()
+                    .setUnfinished(start.id(), () -> resources.mask().apply(line.substring(0, maskableLength(line))));
+        }
+
+        @Override
+        public int maskableLength(String unfinished) {
+            return resources.outputs().maskableLength(unfinished);
         }
     }
 
     private void keep(String line) {
-        tail.add(line);
+        tail.add(ShortOutput.overwritten(line));
         kept.accept(line);
     }
 }

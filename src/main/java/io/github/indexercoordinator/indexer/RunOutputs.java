@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Receives the masked output of this node's runs. It keeps the last 64 KiB of each running run and of the last 100 in
@@ -23,6 +25,7 @@ public final class RunOutputs {
 
     private final Archive archive;
     private final boolean logged;
+    private final ToIntFunction<String> maskableLength;
 
     /** Stores the full output. No method may block. */
     public interface Archive {
@@ -46,8 +49,19 @@ public final class RunOutputs {
         this(clock, Archive.NONE, OutputSettings.DEFAULT);
     }
 
-    /** @param clock measures how long a run has printed nothing */
+    /** For output without secrets. */
     public RunOutputs(BootClock clock, Archive archive, OutputSettings settings) {
+        this(clock, archive, settings, String::length);
+    }
+
+    /**
+     * Keeps output in memory and in the archive.
+     *
+     * @param clock measures how long a run has printed nothing
+     * @param maskableLength see {@link #maskableLength}
+     */
+    public RunOutputs(BootClock clock, Archive archive, OutputSettings settings, ToIntFunction<String> maskableLength) {
+        this.maskableLength = maskableLength;
         this.clock = clock;
         this.archive = archive;
         logged = settings.log();
@@ -58,6 +72,11 @@ public final class RunOutputs {
         return logged;
     }
 
+    /** How much of an unfinished line can be masked without the rest. What follows may be the start of a secret. */
+    int maskableLength(String unfinished) {
+        return maskableLength.applyAsInt(unfinished);
+    }
+
     private final class Output {
         private final OutputTail tail = new OutputTail(Limits.OUTPUT_BYTES);
         private volatile Duration last = clock.now();
@@ -66,13 +85,20 @@ public final class RunOutputs {
         private boolean over;
         private boolean frequent;
 
-        private void add(String line) {
+        private Supplier<String> unfinished = () -> "";
+
+        private synchronized void add(String line) {
             tail.add(line);
+            setUnfinished(() -> "");
+        }
+
+        private synchronized void setUnfinished(Supplier<String> line) {
+            unfinished = line;
             last = clock.now();
         }
 
-        private OutputPart after(long lines) {
-            return tail.after(lines, clock.now().minus(last));
+        private synchronized OutputPart after(long lines) {
+            return tail.after(lines, clock.now().minus(last)).withUnfinished(unfinished.get());
         }
     }
 
@@ -84,6 +110,15 @@ public final class RunOutputs {
             output.add(line);
             archive.append(runId, line);
         };
+    }
+
+    /**
+     * Shows a line that has no newline yet, until the next line is added.
+     *
+     * @param masked called only when somebody reads the output, because a progress bar changes it very often
+     */
+    synchronized void setUnfinished(String runId, Supplier<String> masked) {
+        Optional.ofNullable(outputs.get(runId)).ifPresent(output -> output.setUnfinished(masked));
     }
 
     /** The run's commands have exited. Call this before its end is published, so that readers find the output final. */

@@ -60,4 +60,29 @@ public interface RunPlan {
             }
         };
     }
+
+    /** A plan that is chosen in the background. */
+    static RunPlan deferred(Future<RunPlan> choice) {
+        return new RunPlan() {
+            @Override
+            public Future<Next> begin() {
+                return choice.compose(RunPlan::begin);
+            }
+
+            @Override
+            public void heard(String line) {
+                choice.result().heard(line);
+            }
+
+            @Override
+            public Future<Next> ended(int exitCode) {
+                return choice.result().ended(exitCode);
+            }
+
+            @Override
+            public Future<IndexChanges> indexChanges() {
+                return choice.compose(RunPlan::indexChanges);
+            }
+        };
+    }
 }

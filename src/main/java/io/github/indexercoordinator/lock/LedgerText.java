@@ -2,6 +2,7 @@ package io.github.indexercoordinator.lock;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.lock.Ledger.Request;
 import io.github.indexercoordinator.lock.LedgerField.Stored;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
@@ -76,11 +77,11 @@ final class LedgerText {
         put(json, "previousNode", info.previousNode());
         put(json, "startedAt", info.startedAtMillis());
         put(json, "outcome", info.outcome().label());
-        put(json, "detail", cut(info.detail(), LONGEST_DETAIL));
+        put(json, "detail", ShortOutput.line(info.detail(), LONGEST_DETAIL));
         put(json, "endedAt", info.endedAtMillis());
         put(json, "failures", info.failures().times());
         put(json, "failingSince", info.failures().sinceMillis());
-        put(json, "error", cut(info.failures().error().text(), LONGEST_DETAIL));
+        put(json, "error", ShortOutput.line(info.failures().error().text(), LONGEST_DETAIL));
         put(json, "failingNode", info.failures().node());
         put(json, "failingRun", info.failures().runId());
         return withUnknown(json, unknown);

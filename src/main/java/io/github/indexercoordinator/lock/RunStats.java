@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.ShortOutput;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -153,7 +154,7 @@ public record RunStats(
     }
 
     private static String shorten(String text) {
-        return text.substring(0, Math.min(text.length(), MAX_TEXT));
+        return ShortOutput.line(text, MAX_TEXT);
     }
 
     private JsonObject toJson() {

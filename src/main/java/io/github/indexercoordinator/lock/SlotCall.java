@@ -18,8 +18,14 @@ import java.util.Optional;
  * @param slotId the id that {@code trigger --slot} would have
  * @param calledAt by the boot clock, rounded up
  * @param user the socket client's user, who may resume the run after a node restart; empty without the socket
+ * @param canStart false if the caller's server cannot run the command. The call is then never granted and does not take
+ *     the slot. It is recorded as waiting, so it is reported as missed unless a different server runs the job.
  */
-public record SlotCall(String slotId, Duration calledAt, String user) {
+public record SlotCall(String slotId, Duration calledAt, String user, boolean canStart) {
+    public SlotCall(String slotId, Duration calledAt, String user) {
+        this(slotId, calledAt, user, /* canStart= */ true);
+    }
+
     /** A call whose command is already running, so that only its user matters. */
     public static SlotCall resumedBy(String user) {
         return new SlotCall("", Duration.ZERO, user);
@@ -47,7 +53,7 @@ public record SlotCall(String slotId, Duration calledAt, String user) {
             return refusal(Kind.COVERED, ledger, ledger); // A node has accepted a trigger for this slot.
         }
         long want = want(ledger, locks);
-        Ledger informed = remember(ledger, want, locks.clockMicros());
+        Ledger informed = canStart ? remember(ledger, want, locks.clockMicros()) : ledger;
         if (want / 1000 <= RunStats.of(ledger).startedAtMillis() || isOwnRunActive(ledger, locks)) {
             return refusal(Kind.COVERED, ledger, informed);
         }
@@ -60,7 +66,7 @@ public record SlotCall(String slotId, Duration calledAt, String user) {
         }
         // This is also stored with a grant, which may be retracted after the other callers have exited.
         Ledger waiting = WaitingCalls.record(informed, want, locks.clockMicros());
-        if (paused || locks.jobTaken() || locks.groupTaken()) {
+        if (!canStart || paused || locks.jobTaken() || locks.groupTaken()) {
             return refusal(Kind.WAITS, ledger, waiting);
         }
         // Even if the store's clock was set back, the run must cover every call that has waited for it.

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento;
 
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Installations;
@@ -16,6 +17,7 @@ import io.github.indexercoordinator.magento.install.PhpFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +28,9 @@ import java.util.Set;
 
 /** Reads the Magento installations on this host. */
 public final class MagentoInstallations implements Installations {
+    /** Exceeds the sum of the time limits of the PHP processes that one reading starts. */
+    private static final Duration READ_LIMIT = Duration.ofMinutes(2);
+
     private final Map<String, String> environment;
     private final String php;
     private final Path stateFolder;
@@ -87,6 +92,16 @@ public final class MagentoInstallations implements Installations {
     @Override
     public Installation read(Path root, boolean discover) throws InstallationException {
         Path file = root.resolve("app/etc/env.php");
+        try {
+            // Most hung mounts are found here, without waiting as long as PHP may take.
+            var unused = FileAccess.to(file).call(() -> Files.isReadable(file));
+            return FileAccess.to("Magento in " + root).within(READ_LIMIT).call(() -> read(root, file, discover));
+        } catch (FileAccess.NoResponseException hung) {
+            throw new InstallationException(String.valueOf(hung.getMessage()));
+        }
+    }
+
+    private Installation read(Path root, Path file, boolean discover) throws InstallationException {
         PhpFiles files = new PhpFiles(php, new BoundedProcess(environment, Limits.PHP_TIME), asRoot);
         List<String> warnings = new ArrayList<>();
         EnvPhp settings = new EnvPhp(settings(file, files), asRoot ? magentos(environment) : environment, warnings);

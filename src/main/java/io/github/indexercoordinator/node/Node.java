@@ -15,6 +15,7 @@ import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.magento.MagentoModule;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.history.redis.LossReporter;
@@ -103,6 +104,9 @@ final class Node implements StoreHealth.Listener {
                         .snapshot()
                         .flatMap(FleetSnapshot::nodes)
                         .ifPresent(history.losses()::observeFleet));
+        history.crashes()
+                .ifPresent(marker ->
+                        fleet.localProblems().register(ProblemKind.NODE_CRASHED, () -> Optional.of(marker.problems())));
         status = new NodeStatus(
                 fleet.monitor(),
                 new ServerDetails(configuration, servers),

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Connects a node's memory and disk to the history of the fleet. Thread-safe. */
 final class NodeHistory {
@@ -38,6 +39,7 @@ final class NodeHistory {
     private final InstantSource wallClock;
     private final RecentEvents recent;
     private final Optional<RunRecorder> recorder;
+    private final Optional<CrashMarker> crashes;
     private final RunOutputs outputs;
     private final FleetHistory fleet;
     private final RelayResponder responder;
@@ -62,8 +64,12 @@ final class NodeHistory {
         wallClock = host.wallClock();
         recent = new RecentEvents(json, wallClock);
         recorder = directory.map(root -> new RunRecorder(root, settings, json, wallClock, FreeSpace.OF_FILE_SYSTEM));
-        outputs =
-                new RunOutputs(host.clock(), recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE, settings);
+        crashes = stateDirectory.map(state -> new CrashMarker(state, configuration, wallClock));
+        outputs = new RunOutputs(
+                host.clock(),
+                recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE,
+                settings,
+                live.redactor()::maskableLength);
         createdAt = wallClock.instant();
         int maxLength = configuration.history().maxLength();
         losses = new LossReporters(
@@ -83,6 +89,7 @@ final class NodeHistory {
 
     void start() {
         recorder.ifPresent(RunRecorder::start);
+        crashes.ifPresent(CrashMarker::start);
         losses.start();
         disk.ifPresent(runs -> losses.reportEarlierRun(runs, createdAt));
     }
@@ -92,10 +99,17 @@ final class NodeHistory {
         return losses;
     }
 
-    /** Writes what is still buffered. */
-    Future<Void> close(Context context) {
-        return recorder.map(writing -> Future.fromCompletionStage(writing.close(), context))
-                .orElseGet(Future::succeededFuture);
+    /** Writes what is still buffered, and records a clean stop. Call it when all runs have ended. */
+    Future<?> close(Context context) {
+        return Future.join(Stream.of(recorder.map(RunRecorder::close), crashes.map(CrashMarker::close))
+                .flatMap(Optional::stream)
+                .map(closed -> Future.fromCompletionStage(closed, context))
+                .toList());
+    }
+
+    /** Knows whether this node had crashed before it started. */
+    Optional<CrashMarker> crashes() {
+        return crashes;
     }
 
     /** The events that this node has published or received. */

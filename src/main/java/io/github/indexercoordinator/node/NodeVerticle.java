@@ -2,10 +2,12 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.indexer.NodePhase;
+import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
 import io.github.indexercoordinator.node.http.HttpVerticle;
 import io.github.indexercoordinator.store.StoreConnections;
@@ -117,6 +119,11 @@ public final class NodeVerticle extends VerticleBase {
         return jobs == null ? Future.failedFuture("the node has not started") : jobs.apply(next);
     }
 
+    /** Whether any node runs this job, which need not be configured. */
+    Future<Boolean> isRunning(String job) {
+        return RemovedJob.isRunning(job, Objects.requireNonNull(parts).stores.operations());
+    }
+
     /**
      * Waits for the stores. Call it after the deployment.
      *
@@ -211,10 +218,10 @@ public final class NodeVerticle extends VerticleBase {
 
     /** Runs in the background, so that neither a start nor a reload waits for it. */
     private void warnAboutTimeZones() {
-        vertx.executeBlocking(
-                        () -> ZoneChecks.ofHost(System.getenv())
-                                .of(configuration.current(), host.wallClock().instant()),
-                        false)
+        ZoneChecks zones = ZoneChecks.ofHost(System.getenv());
+        Future.fromCompletionStage(FileAccess.to(zones.zoneinfo())
+                        .start(() -> zones.of(
+                                configuration.current(), host.wallClock().instant())))
                 .onSuccess(findings -> findings.forEach(finding -> LOG.warn(finding.line())))
                 .onFailure(cause -> LOG.warn("could not check the time zone data", cause));
     }

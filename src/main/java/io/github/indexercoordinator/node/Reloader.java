@@ -10,6 +10,7 @@ import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.ReloadPlan;
 import io.github.indexercoordinator.config.ReloadStatus;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -98,6 +99,36 @@ public final class Reloader {
                 .addKeyValue("changed", ids(after, job -> !job.equals(before.getOrDefault(job.id(), job))))
                 .addKeyValue("gone", ids(before, job -> !after.containsKey(job.id())))
                 .log(message);
+        warnOfRenames(before, after);
+    }
+
+    /** A job's lock has its name, so the new name does not wait for a run under the old one. */
+    private void warnOfRenames(Map<String, IndexerSettings> before, Map<String, IndexerSettings> after) {
+        Map<List<Object>, String> added = new HashMap<>();
+        after.values().stream()
+                .filter(job -> job.hasCommand() && !before.containsKey(job.id()))
+                .forEach(job -> added.put(work(job), job.id()));
+        for (IndexerSettings old : before.values()) {
+            String name = after.containsKey(old.id()) ? null : added.get(work(old));
+            if (name != null) {
+                node.isRunning(old.id()).onSuccess(running -> {
+                    if (running) {
+                        LOG.warn(
+                                "{} was renamed to {} while it is running, so the same command can run twice at once;"
+                                        + " to stop the old run: indexer-coordinator cancel {};"
+                                        + " to let it finish first: indexer-coordinator pause {} --for=1h",
+                                old.id(),
+                                name,
+                                old.id(),
+                                name);
+                    }
+                });
+            }
+        }
+    }
+
+    private static List<Object> work(IndexerSettings job) {
+        return List.of(job.command(), job.directory());
     }
 
     private static List<String> ids(Map<String, IndexerSettings> jobs, Predicate<IndexerSettings> filter) {

@@ -42,7 +42,13 @@ record SocketPage(NodeStatus node, Redactor redactor, Vertx vertx) implements Ho
             // An older node that ran the job may have masked less.
             Map<String, OutputPart> masked = new HashMap<>();
             found.forEach((job, part) -> masked.put(
-                    job, new OutputPart(part.from(), part.next(), redactor.redact(part.text()), part.silence())));
+                    job,
+                    new OutputPart(
+                            part.from(),
+                            part.next(),
+                            redactor.redact(part.text()),
+                            part.silence(),
+                            redactor.redact(part.unfinished()))));
             return new StatusText(report.only(named).mapOutput(redactor::redact), masked, coloured).lines();
         });
     }

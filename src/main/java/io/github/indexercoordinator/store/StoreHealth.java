@@ -2,8 +2,10 @@ package io.github.indexercoordinator.store;
 
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockStores.Member;
+import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkListener;
+import io.github.indexercoordinator.store.mysql.MysqlLockStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
@@ -32,8 +34,9 @@ public final class StoreHealth {
      *
      * @param since when it came up or went down, by the wall clock
      * @param error why it is down; empty if it is up
+     * @param advice what to do, if it stays down until an operator acts
      */
-    public record Status(boolean isUp, Instant since, Optional<String> error) {}
+    public record Status(boolean isUp, Instant since, Optional<String> error, Optional<String> advice) {}
 
     /** Receives each change, on the connection's event loop. A first attempt that succeeds is not a change. */
     public interface Listener {
@@ -68,7 +71,7 @@ public final class StoreHealth {
 
     /** Records that a store is up. Call it directly only for a store that has no connection. */
     public void markUp(String store) {
-        @Nullable Status before = stores.put(store, new Status(true, now(), Optional.empty()));
+        @Nullable Status before = stores.put(store, new Status(true, now(), Optional.empty(), Optional.empty()));
         first(store).tryComplete();
         if (before != null && !before.isUp()) {
             recoveryActions.forEach(Runnable::run);
@@ -85,7 +88,10 @@ public final class StoreHealth {
         String error = String.valueOf(cause.getMessage());
         Instant since =
                 status(store).filter(known -> !known.isUp()).map(Status::since).orElseGet(this::now);
-        @Nullable Status before = stores.put(store, new Status(false, since, Optional.of(error)));
+        @Nullable
+        Status before = stores.put(
+                store,
+                new Status(false, since, Optional.of(error), LinkAdvice.of(store.equals(MysqlLockStore.NAME), cause)));
         first(store).tryFail(cause);
         // The link logs a linkage error, which is no outage of the store.
         if ((before == null || before.isUp()) && !cause.isLinkageError()) {

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -59,6 +60,32 @@ final class ChangedPasswordIT {
                         probe.killOthers();
                         return "";
                     });
+        }
+    }
+
+    @Test
+    void aRefusedLoginIsNamedAlthoughTheOutageBeganWithAClosedConnection() throws Exception {
+        try (RedisProcess redis = new RedisProcess().start()) {
+            RedisProbe probe = new RedisProbe(vertx, redis.uri());
+            probe.tell("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
+            String store = "redis: { uris: ['%s'], username: node, password: one }\n".formatted(redis.uri());
+            Node node = new Node(Fleet.configuration("web1", store + Fleet.settings("20s", "price")));
+            try {
+                node.deploy();
+                node.awaitReady();
+
+                probe.tell("acl", "setuser", "node", "resetpass", ">two");
+                probe.tell("client", "kill", "user", "node");
+
+                eventually(
+                        "the problem names the login",
+                        () -> new JsonObject(node.http("GET", "/api/status").body())
+                                .getJsonArray("problems")
+                                .encode()
+                                .matches(".*WRONGPASS.*Redis refuses the login.*"));
+            } finally {
+                node.stop();
+            }
         }
     }
 

@@ -58,6 +58,7 @@ final class InstalledFleet {
     private final List<Call> calls = new ArrayList<>();
     private final Map<String, String> jobs = new LinkedHashMap<>();
     private String storeSettings = "";
+    private String extraSettings = "";
 
     /** A command that was started in the background. Both of its output streams go to one file. */
     record Call(Process process, Path log) {
@@ -100,9 +101,25 @@ final class InstalledFleet {
         return folder.resolve(name);
     }
 
-    /** Adds or replaces a job, with effect from the next start or reload. */
+    void remove(String job) {
+        jobs.remove(job);
+    }
+
+    /** Adds or replaces a job, with effect from the next start or reload. {@code {node}} stands for each node's name. */
     void define(String job, String settings) {
         jobs.put(job, "  %s: { %s }\n".formatted(job, settings));
+    }
+
+    /** Sets top-level keys, with effect from the next start or reload. */
+    void configure(String settings) {
+        extraSettings = settings + "\n";
+    }
+
+    /** Starts a node again that has exited. */
+    void restart(int number) throws Exception {
+        String name = node(number).name();
+        nodes.set(number - 1, RealNode.start(name, folder, settings(name)));
+        eventually(name + " has started", () -> node(number).printed().contains("started"));
     }
 
     /** Starts the nodes {@code web1}, {@code web2} and so on. */
@@ -126,6 +143,7 @@ final class InstalledFleet {
 
     private String settings(String node) {
         return storeSettings
+                + extraSettings
                 + """
                 lock: { ttl: 8s, heartbeat: 500ms, killGrace: 500ms, minInterval: 0s }
                 door: { socket: '%s' }
@@ -133,7 +151,7 @@ final class InstalledFleet {
                 defaults: { directory: '%s', command: [sh, job.sh] }
                 indexers:
                 """.formatted(file(node + ".socket"), webhook.url("/hook"), folder)
-                + String.join("", jobs.values());
+                + String.join("", jobs.values()).replace("{node}", node);
     }
 
     RealNode node(int number) {

@@ -51,12 +51,12 @@ class RunOutputsTest {
     }
 
     @Test
-    void ofALineThatIsTooLongTheBeginningIsKept() {
-        outputs.begin("sql").accept("SQLSTATE[HY000]: " + "é".repeat(Limits.OUTPUT_BYTES));
+    void bothEndsOfALineThatIsTooLongAreKept() {
+        outputs.begin("sql").accept("SQLSTATE[HY000]: " + "é".repeat(Limits.OUTPUT_BYTES) + " failed");
 
         String kept = outputs.of("sql").orElseThrow();
         assertTrue(
-                kept.startsWith("SQLSTATE[HY000]: ééé") && kept.endsWith("é…\n"),
+                kept.startsWith("SQLSTATE[HY000]: ééé") && kept.contains("é…é") && kept.endsWith("é failed\n"),
                 () -> kept.substring(kept.length() - 9));
         assertEquals("", new OutputTail(0).text());
     }

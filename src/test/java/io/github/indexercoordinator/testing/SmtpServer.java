@@ -6,7 +6,10 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -14,6 +17,8 @@ import javax.net.ssl.SSLSocket;
 /** A mail server with TLS that records the commands it receives. It offers XOAUTH2 but accepts only PLAIN. */
 public final class SmtpServer implements AutoCloseable {
     private final List<String> commands = new CopyOnWriteArrayList<>();
+    private final Map<String, String> recipientReplies = new ConcurrentHashMap<>();
+    private final List<String> deliveries = new CopyOnWriteArrayList<>();
     private final Mode mode;
     private final SSLContext context;
     private final MockServer server;
@@ -40,6 +45,16 @@ public final class SmtpServer implements AutoCloseable {
         return server.port();
     }
 
+    /** Sets the reply to {@code RCPT} for an address. */
+    public void replyTo(String address, String reply) {
+        recipientReplies.put(address, reply);
+    }
+
+    /** The address and the subject of each mail, for each recipient that was accepted. */
+    public List<String> deliveries() {
+        return List.copyOf(deliveries);
+    }
+
     /** One command per line, each prefixed with {@code tls} or {@code plain}. */
     public String transcript() {
         return String.join("\n", commands);
@@ -48,14 +63,26 @@ public final class SmtpServer implements AutoCloseable {
     private void serve(Socket socket) throws IOException {
         boolean encrypted = socket instanceof SSLSocket;
         BufferedReader input = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+        List<String> recipients = new ArrayList<>();
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             commands.add((encrypted ? "tls " : "plain ") + line);
-            reply(socket, response(line, encrypted));
+            String recipient = line.startsWith("RCPT") ? line.replaceAll(".*<|>.*", "") : "";
+            String response = recipientReplies.getOrDefault(recipient, response(line, encrypted));
+            if (!recipient.isEmpty() && response.startsWith("250")) {
+                recipients.add(recipient);
+            }
+            reply(socket, response);
             if (line.equals("STARTTLS")) {
                 serve(encrypt(socket));
                 return;
             }
-            if (line.equals("DATA") && input.lines().anyMatch("."::equals)) {
+            if (line.equals("DATA")) {
+                List<String> mail =
+                        input.lines().takeWhile(text -> !text.equals(".")).toList();
+                mail.stream()
+                        .filter(text -> text.startsWith("Subject: "))
+                        .forEach(subject ->
+                                recipients.forEach(to -> deliveries.add(to + subject.substring("Subject:".length()))));
                 reply(socket, "250 queued");
             }
         }

@@ -43,7 +43,9 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code exec} from the connection to the exit code. Used on the command's event loop. */
 public final class ExecSession implements Exec.Workload {
-    private static final int NOT_STARTED = 127;
+    /** The exit code for a command that could not be started. */
+    public static final int NOT_STARTED = 127;
+
     /** How long the last ping may delay the exit. */
     private static final Duration PING_PATIENCE = Duration.ofSeconds(30);
 

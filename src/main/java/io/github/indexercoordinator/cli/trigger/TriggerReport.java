@@ -7,6 +7,7 @@ import io.github.indexercoordinator.cli.text.CommandOutput;
 import io.github.indexercoordinator.cli.text.EventText;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Pause;
@@ -32,7 +33,8 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
 
     /** Cron emails a failure's output, so quiet mode prints it too, unless another attempt follows. */
     private void output(Released end) {
-        Stream<String> lines = end.outputTail().orElse("").lines().map(line -> "  " + line);
+        Stream<String> lines =
+                ShortOutput.overwritten(end.outputTail().orElse("")).lines().map(line -> "  " + line);
         if (!quiet) {
             lines.forEach(this::print);
         } else if (end.retryIn().isEmpty() && !end.awaitsRepeat()) {

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunStart;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.vertx.core.Future;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,8 @@ public record MagentoPlans(
             return new ExtensionJobsPlan(settings.command());
         }
         RunPlan plan = ReindexCommand.in(settings.command())
-                .map(command -> reindex(run, settings, command, current, states))
+                .map(command -> RunPlan.deferred(interpreter(settings, command, current)
+                        .map(php -> reindex(run, settings, command, php, current, states))))
                 .orElseGet(
                         () -> RunPlan.of(settings.command(), settings.policy().successCodes()));
         return rebuildScope(run, settings, current, sources)
@@ -76,8 +78,12 @@ public record MagentoPlans(
     }
 
     private RunPlan reindex(
-            RunStart run, IndexerSettings settings, ReindexCommand command, ShopJobs current, IndexerStates states) {
-        Optional<List<String>> php = interpreter(settings, command, current);
+            RunStart run,
+            IndexerSettings settings,
+            ReindexCommand command,
+            Optional<List<String>> php,
+            ShopJobs current,
+            IndexerStates states) {
         boolean replacesCron = run.onlyInvalid();
         RunPlan plan = new ReindexPlan(
                 run,
@@ -99,10 +105,13 @@ public record MagentoPlans(
     }
 
     /** The PHP command with which this job can run the scripts of {@code indexCron}; empty if it cannot. */
-    private static Optional<List<String>> interpreter(IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
-        return jobs.indexCron()
-                .filter(cron -> PhpScript.canRunIn(settings))
+    private static Future<Optional<List<String>>> interpreter(
+            IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
+        Optional<List<String>> php = jobs.indexCron()
                 .map(cron -> cron.command().subList(0, cron.command().indexOf(IndexerSettings.UPDATE_VIEWS)))
                 .flatMap(command::interpreter);
+        return php.isEmpty()
+                ? Future.succeededFuture(php)
+                : PhpScript.canRunIn(settings).map(hasCode -> hasCode ? php : Optional.empty());
     }
 }

@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.JarText;
+import io.vertx.core.Future;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -47,9 +49,14 @@ public enum PhpScript {
         return JarText.read("/magento/" + file).replace(HEADER, "");
     }
 
-    /** Whether Magento's code is in the job's directory, rather than behind a wrapper that runs it elsewhere. */
-    public static boolean canRunIn(IndexerSettings job) {
-        return Files.isRegularFile(Path.of(job.directory(), BOOTSTRAP));
+    /**
+     * Whether Magento's code is in the job's directory, rather than behind a wrapper that runs it elsewhere. Completes on
+     * any thread. True if the directory does not respond, so that the start of the job reports that.
+     */
+    public static Future<Boolean> canRunIn(IndexerSettings job) {
+        return Future.fromCompletionStage(FileAccess.to(job.directory())
+                        .start(() -> Files.isRegularFile(Path.of(job.directory(), BOOTSTRAP))))
+                .otherwise(true);
     }
 
     /** Replaces the script's name in a configured command with its source. */

@@ -65,7 +65,7 @@ public final class BacklogWatch {
                 LOG.atWarn()
                         .addKeyValue("indexer", indexer)
                         .addKeyValue("fault", fault.label())
-                        .log(fault.advice());
+                        .log(fault.advice(indexer));
             } else if (now == 0 && before >= fault.looks()) {
                 LOG.atInfo()
                         .addKeyValue("indexer", indexer)

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
@@ -11,6 +12,8 @@ import io.github.indexercoordinator.store.records.SharedRecord;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -130,9 +132,9 @@ public final class CronMonitor extends VerticleBase {
     }
 
     private Future<Instant> suspendedAt(MagentoSettings settings, Instant now) {
-        return vertx.fileSystem()
-                .exists(settings.root().resolve("var/.maintenance.flag").toString())
-                .timeout(10, TimeUnit.SECONDS)
+        Path flag = settings.root().resolve("var/.maintenance.flag");
+        return Future.fromCompletionStage(
+                        FileAccess.to(flag).start(() -> Files.exists(flag)), vertx.getOrCreateContext())
                 .compose(maintenance -> maintenance
                         ? Future.succeededFuture(now)
                         : locks.apply(Deployment.LOCK).map(lock -> deployedAt(lock, now)));

@@ -175,13 +175,21 @@ public final class ShopMonitor extends VerticleBase {
                             .filter(IndexerSettings::runsExtensionJobs)
                             .filter(NodeProfile.withoutHandlers(
                                     current.configuration().node())::mayRun)
-                            // Without a report, only Magento can tell whether a job is due.
-                            .filter(job -> report.map(
-                                            known -> known.hasJobDue(clock.instant()) || hasStaleProblem(job, known))
-                                    .orElseGet(() -> PhpScript.canRunIn(job)))
                             .findFirst()
-                            .ifPresent(this::triggerOncePerMinute);
+                            .ifPresent(job -> isDue(job, report).onSuccess(due -> {
+                                if (due) {
+                                    triggerOncePerMinute(job);
+                                }
+                            }));
                 });
+    }
+
+    /** Without a report, only Magento can tell whether a job is due. */
+    private Future<Boolean> isDue(IndexerSettings job, Optional<ShopReport> report) {
+        return report.map(known ->
+                        Future.succeededFuture(known.hasJobDue(clock.instant()) || hasStaleProblem(job, known)))
+                .orElseGet(() -> Future.fromCompletionStage(
+                        PhpScript.canRunIn(job).toCompletionStage(), vertx.getOrCreateContext()));
     }
 
     /** If no extension has a job, no run would ever be due that could resolve a problem. */

@@ -22,6 +22,7 @@ public enum ProblemKind {
     LONG_PAUSE,
     STORE_DOWN,
     NODE_GONE,
+    NODE_CRASHED,
     TOO_FEW_NODES,
     NO_NODES,
     OLD_NODE,

@@ -3,8 +3,10 @@ package io.github.indexercoordinator.monitor.fleet;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.ReloadStatus;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reports that a node does not run with the contents of its configuration file. */
 public final class ReloadProblems {
@@ -14,13 +16,29 @@ public final class ReloadProblems {
     /** Adds both checks to a node's local problems. */
     public static void register(LocalProblems problems, LiveConfiguration live) {
         String node = live.current().node();
-        problems.register(ProblemKind.RELOAD_FAILED, () -> Optional.of(failed(node, live.reloadStatus())));
+        problems.register(ProblemKind.RELOAD_FAILED, () -> Optional.of(failed(node, live)));
         problems.register(ProblemKind.RESTART_REQUIRED, () -> Optional.of(restartRequired(node, live.reloadStatus())));
     }
 
-    private static List<Problem> failed(String node, ReloadStatus status) {
-        if (status.errors().isEmpty()) {
+    /** Quiet, because a server may be set up before the application is deployed to it. */
+    private static List<Problem> missingIncludes(String node, List<Path> directories) {
+        if (directories.isEmpty()) {
             return List.of();
+        }
+        return List.of(Problem.warning(
+                        ProblemKind.RELOAD_FAILED,
+                        node,
+                        node + " has loaded no jobs from "
+                                + directories.stream().map(Path::toString).collect(Collectors.joining(", "))
+                                + ", which did not exist",
+                        "Create it or correct include, then on " + node + ": systemctl reload indexer-coordinator")
+                .withQuiet(true));
+    }
+
+    private static List<Problem> failed(String node, LiveConfiguration live) {
+        ReloadStatus status = live.reloadStatus();
+        if (status.errors().isEmpty()) {
+            return missingIncludes(node, live.current().settings().missingIncludes());
         }
         return List.of(Problem.warning(
                         ProblemKind.RELOAD_FAILED,

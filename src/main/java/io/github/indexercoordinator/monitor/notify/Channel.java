@@ -7,6 +7,7 @@ import io.github.indexercoordinator.store.link.FailureText;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,12 +23,22 @@ import java.util.function.UnaryOperator;
  * @param smallestBatch the number of simultaneous problems from which they share one message
  * @param transport completes within {@link #TIMEOUT}, successfully only if the target accepted the message. The result
  *     names the recipients that it rejected, if any.
+ * @param mail for a mail target, which may have deferred recipients
  */
-record Channel(String id, String name, int smallestBatch, Function<Notification, Future<Optional<String>>> transport) {
+record Channel(
+        String id,
+        String name,
+        int smallestBatch,
+        Function<Notification, Future<Optional<String>>> transport,
+        Optional<MailDelivery> mail) {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /** Programs track problems one by one, so they receive a batch only for a real burst. */
     private static final int PROGRAM_BATCH = 5;
+
+    Channel(String id, String name, int smallestBatch, Function<Notification, Future<Optional<String>>> transport) {
+        this(id, name, smallestBatch, transport, Optional.empty());
+    }
 
     /** @param mask hides the known secrets in a target's reply */
     static Channel to(
@@ -54,12 +65,14 @@ record Channel(String id, String name, int smallestBatch, Function<Notification,
         if (target instanceof NotifySettings.Mail mail) {
             // Nodes may use their own relay and sender address for the same recipients.
             String name = "mail to " + String.join(", ", mail.to());
+            MailDelivery delivery = new MailDelivery(new MailTransport(vertx, mail), InstantSource.system());
             return new Channel(
                     idOf(name),
                     name,
                     1,
-                    message -> new MailTransport(vertx, mail)
-                            .send(message.title(), text.get().forMail(message)));
+                    message -> delivery.send(
+                            new MailTransport.Mail(message.title(), text.get().forMail(message))),
+                    Optional.of(delivery));
         }
         List<String> command = ((NotifySettings.Command) target).arguments();
         return new Channel(
@@ -73,7 +86,7 @@ record Channel(String id, String name, int smallestBatch, Function<Notification,
 
     /** The channel of a second or later target with the same address, such as one with a different filter. */
     Channel repeated(int earlier) {
-        return earlier == 0 ? this : new Channel(idOf(id + earlier), name, smallestBatch, transport);
+        return earlier == 0 ? this : new Channel(idOf(id + earlier), name, smallestBatch, transport, mail);
     }
 
     /** Never throws. Fails with a {@link DeliveryException}. */

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.notify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.CallerLocale;
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.NodeVariables;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -47,7 +48,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(NodeVariables::isPrivate);
         CallerLocale.restore(builder.environment());
-        Process process = builder.start();
+        Process process = FileAccess.to(command.get(0)).call(builder::start, Process::destroyForcibly);
         CompletableFuture<String> error = lastLineOf(process.errorReader(UTF_8));
         long timer = vertx.setTimer(Channel.TIMEOUT.toMillis(), expired -> {
             result.completeExceptionally(new IOException("killed after " + Channel.TIMEOUT.toSeconds() + " s"));

@@ -28,7 +28,9 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
         /** A node has delivered at once what a different node could not. */
         BYPASSED,
         /** The last mail did not reach all of its recipients. */
-        REJECTED
+        REJECTED,
+        /** The server has deferred a recipient, whose mails wait on a node. */
+        DEFERRED
     }
 
     /**
@@ -43,14 +45,29 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
         return with(Kind.FAILING, Optional.of(continued(Kind.FAILING, node, error, now)));
     }
 
-    /** @param rejected names the recipients that did not get the message */
-    DeliveryFaults delivered(String node, Optional<String> rejected, Instant now) {
+    /**
+     * The faults after a message was accepted.
+     *
+     * @param rejected names the recipients that did not get the message
+     * @param deferred names the recipients for which it will be sent again
+     */
+    DeliveryFaults delivered(String node, Optional<String> rejected, Optional<String> deferred, Instant now) {
         Optional<Fault> bypassed = get(Kind.FAILING)
                 .filter(fault -> !fault.node.equals(node))
                 .map(fault -> new Fault(fault.node, fault.node, fault.error, now))
                 .or(() -> get(Kind.BYPASSED).filter(fault -> !fault.node.equals(node)));
         return NONE.with(Kind.BYPASSED, bypassed)
-                .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)));
+                .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)))
+                .with(Kind.DEFERRED, deferred.map(names -> continued(Kind.DEFERRED, node, names, now)));
+    }
+
+    /** The faults after an attempt for deferred recipients, which says nothing about the others. */
+    DeliveryFaults retried(String node, Optional<String> rejected, Optional<String> deferred, Instant now) {
+        Map<Kind, Fault> others = new TreeMap<>(byKind);
+        others.remove(Kind.DEFERRED);
+        return new DeliveryFaults(others)
+                .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)))
+                .with(Kind.DEFERRED, deferred.map(names -> continued(Kind.DEFERRED, node, names, now)));
     }
 
     private Fault continued(Kind kind, String node, String error, Instant now) {
@@ -112,6 +129,13 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
                                 fault.subject,
                                 "A mail did not reach all recipients: " + fault.error + ".",
                                 "Correct the recipients under notify.targets. " + test);
+                    case DEFERRED ->
+                        Problem.warning(
+                                        ProblemKind.NOTIFY_FAILED,
+                                        fault.subject,
+                                        "A mail has not reached all recipients yet: " + fault.error + ".",
+                                        "Check the mail server's log. Node " + fault.node + " retries until it stops")
+                                .withQuiet(now.isBefore(fault.since.plus(NOTIFIED_AFTER)));
                 };
         return problem.withSince(fault.since);
     }

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.notify;
 
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -24,11 +25,11 @@ record FailedRun(String id, Duration duration, Optional<Integer> exitCode, List<
     private static final int MAX_LINE_LENGTH = 500;
 
     static FailedRun of(Released end, String output) {
-        List<String> all = output.lines().toList();
+        List<String> all = ShortOutput.overwritten(output).lines().toList();
         List<String> last = all.stream()
                 .skip(Math.max(0, all.size() - MAX_LINES))
                 .map(PrintableText::withoutColors)
-                .map(line -> line.length() > MAX_LINE_LENGTH ? line.substring(0, MAX_LINE_LENGTH) + "…" : line)
+                .map(line -> ShortOutput.line(line, MAX_LINE_LENGTH))
                 .toList();
         while (new JsonArray(last).toBuffer().length() > MAX_BYTES) {
             last = last.subList(1, last.size());

@@ -113,8 +113,10 @@ final class Incident {
         }
         ending = Optional.empty();
         muted = current.isSilenced() || (!wanted && phase == Phase.OPEN);
-        // One such problem lists all delivery faults of a node, and is dated by the newest.
-        boolean hasNewFault = wanted && current.is(ProblemKind.NOTIFY_FAILED) && isOlderThan(current);
+        // Each of these stands for all faults of its kind on a node, and is dated by the newest.
+        boolean hasNewFault = wanted
+                && (current.is(ProblemKind.NOTIFY_FAILED) || current.is(ProblemKind.NODE_CRASHED))
+                && isOlderThan(current);
         if (wanted || muted) {
             problem = current;
         }

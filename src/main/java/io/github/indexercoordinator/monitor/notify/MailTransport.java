@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import io.github.indexercoordinator.config.ServerUri;
+import io.github.indexercoordinator.store.link.FailureText;
 import io.github.indexercoordinator.store.link.TrustedCertificates;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -10,8 +12,10 @@ import io.vertx.ext.mail.MailClient;
 import io.vertx.ext.mail.MailConfig;
 import io.vertx.ext.mail.MailMessage;
 import io.vertx.ext.mail.MailResult;
+import io.vertx.ext.mail.SMTPException;
 import io.vertx.ext.mail.StartTLSOptions;
 import io.vertx.ext.mail.mailencoder.EmailAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -25,38 +29,76 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     /** All of the client's methods except XOAUTH2, which would present the password as an OAuth token. */
     private static final String PASSWORD_METHODS = "NTLM DIGEST-MD5 CRAM-SHA256 CRAM-SHA1 CRAM-MD5 LOGIN PLAIN";
 
-    /** Succeeds if the server accepts at least one recipient. The result names the others. */
-    Future<Optional<String>> send(String subject, String text) {
-        MailMessage mail = new MailMessage()
-                .setFrom(target.from())
-                .setTo(target.to())
-                .setSubject(subject)
-                .setText(text)
-                .addHeader("Auto-Submitted", "auto-generated");
-        return deliver(mail)
-                .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .recover(cause -> Future.failedFuture(MailErrors.explain(target, cause)))
-                .map(this::rejected);
+    /** Keeps the follow-up for refused recipients from prolonging a delivery much. */
+    private static final Duration SINGLE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A subject and a text. */
+    record Mail(String subject, String text) {}
+
+    /**
+     * Why one recipient did not get a mail.
+     *
+     * @param permanent false if a later attempt may succeed
+     */
+    record Refusal(String recipient, String reason, boolean permanent) {
+        String describe() {
+            return new EmailAddress(recipient).getEmail() + " (" + reason + ")";
+        }
     }
 
-    private Optional<String> rejected(MailResult result) {
-        List<String> rejected = target.to().stream()
-                .map(to -> new EmailAddress(to).getEmail())
-                .filter(address -> !result.getRecipients().contains(address))
-                .toList();
-        return rejected.isEmpty()
-                ? Optional.empty()
-                : Optional.of("the server rejected " + String.join(", ", rejected));
+    /** Succeeds if the server accepts at least one recipient. The result has the others. */
+    Future<List<Refusal>> send(Mail mail, List<String> recipients) {
+        return deliver(message(mail, recipients))
+                .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .recover(cause -> Future.failedFuture(MailErrors.explain(target, cause)))
+                .compose(result -> {
+                    // The client does not report the reply for each recipient, so each is tried alone.
+                    List<Future<Optional<Refusal>>> others = recipients.stream()
+                            .filter(to -> !result.getRecipients().contains(new EmailAddress(to).getEmail()))
+                            .map(to -> sendToOne(mail, to))
+                            .toList();
+                    return Future.all(others)
+                            .map(all -> others.stream()
+                                    .flatMap(one -> one.result().stream())
+                                    .toList());
+                });
+    }
+
+    /** Empty if the mail was accepted. Never fails. */
+    Future<Optional<Refusal>> sendToOne(Mail mail, String recipient) {
+        return readSettings()
+                .compose(settings -> attempt(message(mail, List.of(recipient)), settings))
+                .timeout(SINGLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .map(Optional.<Refusal>empty())
+                .otherwise(cause -> Optional.of(new Refusal(
+                        recipient,
+                        Channel.explain(cause),
+                        FailureText.rootCause(cause) instanceof SMTPException reply && reply.isPermanent())));
+    }
+
+    private MailMessage message(Mail mail, List<String> recipients) {
+        return new MailMessage()
+                .setFrom(target.from())
+                .setTo(recipients)
+                .setSubject(mail.subject())
+                .setText(mail.text())
+                .addHeader("Auto-Submitted", "auto-generated");
     }
 
     /** The first attempt allows no rejected recipient, because only then does the client report the server's reason. */
     private Future<MailResult> deliver(MailMessage mail) {
-        return attempt(mail, settings())
-                .recover(cause -> target.to().size() > 1
-                                && String.valueOf(cause.getMessage()).contains("recipient address not accepted")
-                        ? attempt(mail, settings().setAllowRcptErrors(true))
-                                .recover(again -> Future.failedFuture(cause))
-                        : Future.failedFuture(cause));
+        return readSettings()
+                .compose(settings -> attempt(mail, settings)
+                        .recover(cause -> mail.getTo().size() > 1
+                                        && String.valueOf(cause.getMessage()).contains("recipient address not accepted")
+                                ? attempt(mail, settings.setAllowRcptErrors(true))
+                                        .recover(again -> Future.failedFuture(cause))
+                                : Future.failedFuture(cause)));
+    }
+
+    /** Off the event loop, because it reads the {@code ca} file. */
+    private Future<MailConfig> readSettings() {
+        return Future.fromCompletionStage(FileAccess.inBackground(this::settings), vertx.getOrCreateContext());
     }
 
     private Future<MailResult> attempt(MailMessage mail, MailConfig settings) {

@@ -17,8 +17,13 @@ import java.util.stream.Stream;
  */
 record NextStep(String user, Path file) {
 
+    /** Tells a command from a sentence that mentions the product. */
+    private static final String SUBCOMMANDS =
+            "run|trigger|exec|reindex|status|runs|logs|watch|contention|pause|resume|cancel"
+                    + "|silence|release|forget|doctor|config|notify|magento|completion|help";
+
     private static final Pattern COMMAND =
-            Pattern.compile("systemctl [a-z]+ indexer-coordinator|indexer-coordinator(?= [a-z])");
+            Pattern.compile("systemctl [a-z]+ indexer-coordinator|indexer-coordinator(?= (?:" + SUBCOMMANDS + ")\\b)");
 
     static NextStep ofThisProcess(Configuration configuration) {
         return new NextStep(

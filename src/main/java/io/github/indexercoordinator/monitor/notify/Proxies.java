@@ -32,9 +32,10 @@ record Proxies(Map<String, String> environment) {
     }
 
     private String variable(String name) {
-        return environment
-                .getOrDefault(name, environment.getOrDefault(name.toUpperCase(Locale.ROOT), ""))
-                .strip();
+        String lowerCase = environment.getOrDefault(name, "").strip();
+        return lowerCase.isEmpty()
+                ? environment.getOrDefault(name.toUpperCase(Locale.ROOT), "").strip()
+                : lowerCase;
     }
 
     private static boolean isLoopback(String host) {

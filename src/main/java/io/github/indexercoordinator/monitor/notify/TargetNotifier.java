@@ -89,10 +89,22 @@ final class TargetNotifier {
             store.incidents().observe(report, wanted, now);
         }
         if (cycle.isComplete()) {
-            cycle = sendNext(outage, remind)
+            cycle = retryDeferredMail()
+                    .compose(retried -> sendNext(outage, remind))
                     .compose(sent -> report.quorumLost() ? Future.<Void>succeededFuture() : sendForFleet(remind))
                     .onFailure(cause -> LOG.debug("the notification state is unavailable", cause));
         }
+    }
+
+    /** Also after this node has passed on the sender's role, because no other node has these mails. */
+    private Future<Void> retryDeferredMail() {
+        return channel.mail()
+                .filter(MailDelivery::isRetryDue)
+                .map(mail -> mail.retry().<Void>map(rejected -> {
+                    faults = faults.retried(node, rejected, mail.deferred(), clock.instant());
+                    return null;
+                }))
+                .orElseGet(Future::succeededFuture);
     }
 
     /** The other side of a split has had its own sender, whose incidents this one must continue. */
@@ -225,7 +237,7 @@ final class TargetNotifier {
 
     private void onDelivered(Optional<String> rejected) {
         failures = 0;
-        faults = faults.delivered(node, rejected, clock.instant());
+        faults = faults.delivered(node, rejected, channel.mail().flatMap(MailDelivery::deferred), clock.instant());
     }
 
     /** A target that asks for a delay would refuse the other nodes too, so the role is not offered then. */

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of sending a test message to one target.
@@ -26,8 +27,11 @@ public record TestDelivery(String target, Optional<String> error) {
         Problem sample = Problem.warning(
                 ProblemKind.TEST, configuration.node(), "This is a test notification.", "No action is needed.");
         return channel.send(Notification.opened(sample))
-                .map(rejected -> new TestDelivery(
-                        channel.name(), rejected.map(names -> names + "; the other recipients received it")))
+                .map(rejected -> Stream.concat(
+                                rejected.stream(), channel.mail().flatMap(MailDelivery::deferred).stream())
+                        .reduce((first, second) -> first + "; " + second))
+                .map(refused -> new TestDelivery(
+                        channel.name(), refused.map(names -> names + "; the other recipients received it")))
                 .otherwise(cause -> new TestDelivery(channel.name(), Optional.of(String.valueOf(cause.getMessage()))));
     }
 }

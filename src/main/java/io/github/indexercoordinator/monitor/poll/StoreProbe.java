@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
+import io.github.indexercoordinator.store.StoreHealth;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.time.BootClock;
@@ -91,6 +92,10 @@ final class StoreProbe {
                 .filter(before -> error.isPresent() && before.name().equals(member.name()))
                 .findFirst()
                 .map(before -> before.since().orElseGet(this::now));
-        return new StoreStatus(member.name(), member.required(), since, error);
+        Optional<String> remedy = sources.health()
+                .status(member.name())
+                .flatMap(StoreHealth.Status::advice)
+                .map(advice -> Character.toUpperCase(advice.charAt(0)) + advice.substring(1));
+        return new StoreStatus(member.name(), member.required(), since, error, remedy);
     }
 }

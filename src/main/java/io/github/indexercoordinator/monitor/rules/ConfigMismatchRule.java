@@ -105,6 +105,9 @@ final class ConfigMismatchRule extends NodeRule {
                 + (keys.size() > KEYS_NAMED ? " and " + (keys.size() - KEYS_NAMED) + " more" : "")
                 + (keys.stream().anyMatch(key -> key.matches("indexers\\..+\\.schedule(Zone)?"))
                         ? ". Each node follows its own schedule, so the job can run twice"
+                        : "")
+                + (difference.get().renamesJob()
+                        ? ". If a job was renamed, it can run twice, once under each name"
                         : "");
         return difference.get().affectsLocking()
                 ? Problem.critical(kind(), node.name(), summary + ". This affects locking", remedy)

@@ -64,7 +64,7 @@ public final class HealthRules {
 
     /** Whether the problem describes a past event, so that there is nothing to remind of. */
     public static boolean isPastEvent(Problem problem) {
-        return problem.is(ProblemKind.OVERLAP);
+        return problem.is(ProblemKind.OVERLAP) || problem.is(ProblemKind.NODE_CRASHED);
     }
 
     /** Whether problems of this kind can come from a node's heartbeat. */

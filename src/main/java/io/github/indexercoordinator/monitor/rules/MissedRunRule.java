@@ -58,7 +58,8 @@ public final class MissedRunRule extends JobRule {
         return Problem.warning(
                         kind(),
                         job.name(),
-                        job.name() + " missed a run: exec --slot gave up or was killed while it waited",
+                        job.name()
+                                + " missed a run: exec --slot gave up or was killed while it waited, or could not start on its server",
                         "Run its crontab line. To dismiss this: indexer-coordinator cancel " + job.name())
                 .withSince(calls.since());
     }

@@ -86,6 +86,8 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             // Nodes keep a delivery fault in memory until a delivery succeeds, so a restart of all of them loses it.
             case NOTIFY_FAILED -> recoveredOrExpired(hasNodeOlderThan(ended));
             case MAGENTO_CRON -> ofMagentoCron(ended);
+            // Only the node remembers its crash, so the problem also ends when it restarts.
+            case NODE_CRASHED -> Resolution.EXPIRED;
             // A past event cannot recover, so its subject or its record is gone.
             case OVERLAP, TEST -> Resolution.REMOVED;
         };

@@ -20,6 +20,7 @@ public final class StoreDownRule implements HealthRule {
     /** One slow reply or a reconnect is not worth a notification, so a second probe must fail too. */
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
+    private static final String DETAILS = ". For details: indexer-coordinator doctor";
     private static final String MAGENTO_WAITS = ", so Magento's jobs wait while other jobs run without it";
 
     @Override
@@ -100,7 +101,12 @@ public final class StoreDownRule implements HealthRule {
     }
 
     private static StoreStatus asReported(StoreStatus store, Problem reported) {
-        return new StoreStatus(store.name(), store.required(), reported.since(), Optional.empty());
+        return new StoreStatus(
+                store.name(),
+                store.required(),
+                reported.since(),
+                Optional.empty(),
+                Optional.of(reported.remedy().replace(DETAILS, "")));
     }
 
     /** A reader that reaches both stores receives the heartbeats of both sides. */
@@ -197,8 +203,10 @@ public final class StoreDownRule implements HealthRule {
                 severity,
                 store.name(),
                 store.name() + effect + store.error().map(error -> ": " + error).orElse(""),
-                "Check " + (store.isRedis() ? "Redis" : "MySQL")
-                        + " and the network; nodes reconnect automatically. For details: indexer-coordinator doctor");
+                store.remedy()
+                                .orElse("Check " + (store.isRedis() ? "Redis" : "MySQL")
+                                        + " and the network; nodes reconnect automatically")
+                        + DETAILS);
         return store.since().map(problem::withSince).orElse(problem);
     }
 }

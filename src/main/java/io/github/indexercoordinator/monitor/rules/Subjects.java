@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.ReservedSubjects;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -28,6 +29,15 @@ public final class Subjects {
     /** The subject of a problem with the lock of a job, a group or the deployment. */
     static String ofLock(String lock) {
         return lock.equals(Deployment.LOCK) ? ExecFailedRule.SUBJECT : lock;
+    }
+
+    /** What else a silence of this job mutes; empty if its name is no other subject's. */
+    public static Optional<String> sharedWithJob(String name, FleetSnapshot fleet) {
+        if (!fleet.configuration().indexers().containsKey(name)) {
+            return Optional.empty();
+        }
+        boolean isNode = fleet.liveNodes().stream().map(Member::name).anyMatch(name::equals);
+        return isNode ? Optional.of("the node " + name) : ReservedSubjects.meaning(name, fleet.configuration());
     }
 
     /** Why a silence for this name would have no effect; empty if it is a job, node, store or current subject. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.status;
 
+import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.OutputPart;
 import io.github.indexercoordinator.monitor.fleet.Problem;
@@ -58,7 +59,10 @@ record ProblemsText(StatusReport report, Map<String, OutputPart> outputs, boolea
                         + output.silence()
                                 .map(time -> "; no output for " + TimeText.of(time))
                                 .orElse("");
-        List<String> all = output.text().lines().filter(line -> !line.isBlank()).toList();
+        List<String> all = ShortOutput.overwritten(output.text() + output.unfinished())
+                .lines()
+                .filter(line -> !line.isBlank())
+                .toList();
         List<String> lines = new ArrayList<>(List.of(Terminal.text(heading) + (all.isEmpty() ? " (no output)" : ":")));
         all.stream().skip(Math.max(0, all.size() - LAST_LINES)).forEach(line -> lines.add("  " + Terminal.text(line)));
         return lines;

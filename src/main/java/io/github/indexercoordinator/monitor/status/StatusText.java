@@ -58,7 +58,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         if (!others.isEmpty()) {
             parts.add("reindexes " + String.join(", ", others) + " too");
         }
-        job.backlog().map(ViewBacklog::text).ifPresent(parts::add);
+        job.backlog().map(backlog -> backlog.text(job.name())).ifPresent(parts::add);
         return String.join("; ", parts);
     }
 
@@ -111,11 +111,18 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
     private List<String> nodes() {
         List<JsonFields> nodes = report.fields().objects("nodes");
         TextTable table = new TextTable(coloured);
-        if (!nodes.isEmpty()) {
+        JsonFields gone = report.fields().object("gone").orElseGet(() -> new JsonFields(new JsonObject()));
+        if (!nodes.isEmpty() || !gone.json().isEmpty()) {
             table.head("NODE", "VERSION", "CONFIGURATION");
         }
         nodes.forEach(node ->
                 table.row(Cell.plain(node.text("node")), Cell.plain(node.text("version")), configuration(node)));
+        for (String node : gone.json().fieldNames()) {
+            String since = gone.instant(node)
+                    .map(at -> " since " + TimeText.clock(at, report.at()))
+                    .orElse("");
+            table.row(Cell.plain(node), Cell.plain("-"), new Cell("gone" + since, Style.fg_red));
+        }
         return Stream.concat(
                         table.lines().stream(),
                         report.fields().list("nodeNotes", String.class).stream().map(Terminal::text))

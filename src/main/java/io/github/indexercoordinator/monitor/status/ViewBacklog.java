@@ -69,8 +69,8 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
         }
 
         /** What it means and what to do. */
-        public String advice() {
-            return meaning + ". " + remedy;
+        public String advice(String indexer) {
+            return meaning + ". " + remedy(indexer);
         }
 
         /** The name in JSON, {@code version-ahead}. */
@@ -89,10 +89,10 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
     }
 
     /** {@code 42 changes behind}, {@code more than 100000 changes behind}. */
-    public String text() {
+    public String text(String indexer) {
         String count = (more ? "more than " : "") + changes + (changes == 1 ? " change" : " changes") + " behind";
         return faults.stream()
-                .map(fault -> "; " + fault.label() + ": " + fault.advice())
+                .map(fault -> "; " + fault.label() + ": " + fault.advice(indexer))
                 .reduce(count, String::concat);
     }
 }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.guard.NativeText;
@@ -77,19 +78,31 @@ public record CommandChecks(String searchPath, String user) {
         if (!start.encodable()) {
             return Finding.problem("command", NativeText.refusal("the configuration of " + indexers), "");
         }
-        if (!Files.isDirectory(Path.of(start.directory()))) {
+        Path directory = Path.of(start.directory());
+        try {
+            if (FileAccess.to(directory).call(() -> Files.isDirectory(directory))) {
+                return ProgramFiles.accessTo(start.program(), start.searchPath(), directory)
+                        .call(() -> program(start, indexers));
+            }
             return Finding.problem(
                     "command",
                     "the directory " + start.directory() + " of " + indexers + " does not exist on this host",
                     "deploy it, or change the directory (indexers.*.directory, defaults.directory)");
+        } catch (FileAccess.NoResponseException hung) {
+            return Finding.problem("command", indexers + " cannot start: " + hung.getMessage(), "");
         }
+    }
+
+    private Finding program(Start start, String indexers) {
         return ProgramFiles.find(start.program(), start.searchPath(), Path.of(start.directory()))
                 .map(file -> startable(file, start, indexers))
                 .orElseGet(() -> Finding.problem(
                         "command",
                         "the program " + start.program() + " of " + indexers + " was not found"
                                 + (start.program().contains("/") ? " in " + start.directory() : " on its PATH"),
-                        "install it, or change the command (indexers.*.command, defaults.command)"));
+                        start.program().contains(" ")
+                                ? "separate the program and its arguments with commas, as in [php, bin/feed.php]"
+                                : "install it, or change the command (indexers.*.command, defaults.command)"));
     }
 
     private Finding startable(Path file, Start start, String indexers) {

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.doctor;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import java.time.Duration;
 import java.util.Collection;
@@ -36,14 +37,18 @@ public final class StoreChecks {
             case "1205" ->
                 Finding.silent(store, why, "a backup or another session has locked the table; see SHOW PROCESSLIST");
             case "1047" -> Finding.silent(store, why, "connect to a Galera member that has quorum");
-            default ->
-                Finding.silent(
-                        store,
-                        why,
-                        cause instanceof LinkFailure failure && failure.isUnknownHost()
-                                ? "correct the name in " + (store.equals("mysql") ? "mysql.uri" : "redis.uris")
-                                : "check that the server is running, is reachable, and accepts these credentials");
+            default -> Finding.silent(store, why, advice(store.equals("mysql"), cause));
         };
+    }
+
+    private static String advice(boolean mysql, Throwable cause) {
+        String usual = "check that the server is running, is reachable, and accepts these credentials";
+        if (!(cause instanceof LinkFailure failure)) {
+            return usual;
+        }
+        return failure.isUnknownHost()
+                ? "correct the name in " + (mysql ? "mysql.uri" : "redis.uris")
+                : LinkAdvice.of(mysql, failure).orElse(usual);
     }
 
     /**

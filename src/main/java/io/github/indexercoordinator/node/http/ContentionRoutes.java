@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /** {@code GET /api/contention?since=&indexer=}: who was skipped, where, how often, how late into the holder's run, and what to change. */
@@ -47,13 +48,18 @@ public final class ContentionRoutes implements HttpRoutes {
                 .distinct()
                 .map(name -> Parameters.known(name, indexers))
                 .toList();
-        Collection<String> wanted = named.isEmpty() ? indexers.ids() : named;
+
         int skips = named.isEmpty() ? SKIPS_OF_EACH : SKIPS_OF_NAMED;
         Instant since = since(request);
         // What was asked in words is the same question a moment later.
         String question = Parameters.text(request, "since").orElse("");
-        turns.take(() -> answers.to(question, () -> contention.apply(since)))
-                .map(known -> known.json(wanted, skips))
+        // A reload changes the set of jobs, and can also do so while the answer is being read.
+        turns.take(() -> answers.to(
+                        question + " " + Set.copyOf(indexers.ids()).hashCode(), () -> contention.apply(since)))
+                .map(known -> {
+                    Collection<String> wanted = named.isEmpty() ? indexers.ids() : named;
+                    return known.json(wanted.stream().filter(known::covers).toList(), skips);
+                })
                 .onSuccess(request::json)
                 .onFailure(request::fail);
     }

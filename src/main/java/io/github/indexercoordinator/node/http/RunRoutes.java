@@ -77,7 +77,7 @@ public final class RunRoutes implements HttpRoutes {
                 request.json(tail.succeeded() ? tail.result().json() : new JsonObject());
             } else if (tail.succeeded()) {
                 request.response().putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8");
-                request.end(tail.result().text());
+                request.end(tail.result().text() + tail.result().unfinished());
             } else {
                 request.fail(explain(runId, tail.cause()));
             }

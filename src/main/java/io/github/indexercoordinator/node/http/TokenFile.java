@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.NewFile;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.StateFolder;
@@ -63,6 +64,10 @@ public final class TokenFile {
      * @throws IOException if it can be neither read nor made, or others could read it; says what to do
      */
     public Secret readOrCreate(RandomGenerator random) throws IOException {
+        return FileAccess.to(file).call(() -> readOrCreateNow(random));
+    }
+
+    private Secret readOrCreateNow(RandomGenerator random) throws IOException {
         if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
             create(random);
         }

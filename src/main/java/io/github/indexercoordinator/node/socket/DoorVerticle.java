@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node.socket;
 
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
@@ -110,7 +111,8 @@ public final class DoorVerticle extends VerticleBase {
     @Override
     public Future<?> start() throws IOException {
         Path place = Path.of(settings.socket());
-        Files.createDirectories(place.toAbsolutePath().getParent());
+        Path folder = FileAccess.to(place)
+                .call(() -> Files.createDirectories(place.toAbsolutePath().getParent()));
         WorkHost host = new WorkHost(
                 stores.locks(),
                 stores.database(),
@@ -126,7 +128,7 @@ public final class DoorVerticle extends VerticleBase {
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
         vertx.setPeriodic(BETWEEN_SWEEPS.toMillis(), due -> sweep());
         // In a folder that is ours alone, so that nobody connects before its mode is set.
-        Path draft = Files.createTempDirectory(place.toAbsolutePath().getParent(), "door");
+        Path draft = Files.createTempDirectory(folder, "door");
         Path socket = draft.resolve("s");
         return vertx.createNetServer()
                 .connectHandler(
@@ -205,6 +207,10 @@ public final class DoorVerticle extends VerticleBase {
         if (visitors.size() > Limits.DOOR_CONNECTIONS) {
             visitors.stream().filter(Visitor::idle).findFirst().orElse(visitor).leave();
         }
+    }
+
+    Duration uptime() {
+        return clock.now();
     }
 
     IndexerSettings indexer(String name) {

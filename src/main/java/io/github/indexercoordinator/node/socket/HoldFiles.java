@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node.socket;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.NewFile;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.vertx.core.json.JsonArray;
@@ -31,9 +32,22 @@ record HoldFiles(Path directory) {
     /** Updates an entry's file. Keeps unknown fields, and does not touch a file in a newer format. */
     void save(Entry entry) {
         Path file = fileOf(entry.token());
+        try {
+            var unused = access().call(() -> write(file, entry));
+        } catch (IOException e) {
+            LOG.warn("cannot write {}, so {} will not survive a node restart: {}", file, entry.names(), e.toString());
+        }
+    }
+
+    /** All socket clients share one thread, whose renewals must not wait long. */
+    private FileAccess access() {
+        return FileAccess.to(directory).within(Duration.ofSeconds(1));
+    }
+
+    private static Path write(Path file, Entry entry) throws IOException {
         JsonObject json = contentOrEmpty(file);
         if (isNewer(file, json)) {
-            return;
+            return file;
         }
         json.put("format", FORMAT)
                 .put("names", new JsonArray(entry.names()))
@@ -44,16 +58,12 @@ record HoldFiles(Path directory) {
                 .put("start", entry.client().start())
                 .put("user", entry.client().user())
                 .put("lifeline", entry.client().lifeline());
-        try {
-            Files.move(NewFile.write(file, json.encode()), file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            LOG.warn("cannot write {}, so {} will not survive a node restart: {}", file, entry.names(), e.toString());
-        }
+        return Files.move(NewFile.write(file, json.encode()), file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     void delete(String token) {
         try {
-            Files.deleteIfExists(fileOf(token));
+            var unused = access().call(() -> Files.deleteIfExists(fileOf(token)));
         } catch (IOException e) {
             LOG.debug("cannot delete {}", fileOf(token), e);
         }

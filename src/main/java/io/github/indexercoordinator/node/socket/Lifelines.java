@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
+import io.github.indexercoordinator.config.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -30,6 +31,15 @@ record Lifelines(Path directory) {
 
     /** Creates a lifeline and returns its name. */
     String create() throws IOException {
+        return access().call(this::createFile);
+    }
+
+    /** All socket clients share one thread, whose renewals must not wait long. */
+    private FileAccess access() {
+        return FileAccess.to(directory).within(Duration.ofSeconds(2));
+    }
+
+    private String createFile() throws IOException {
         Files.setPosixFilePermissions(Files.createDirectories(directory), PosixFilePermissions.fromString("rwx--x--x"));
         String name = UUID.randomUUID().toString();
         Files.setPosixFilePermissions(
@@ -57,7 +67,7 @@ record Lifelines(Path directory) {
     void remove(String name) {
         try {
             if (!name.isEmpty()) {
-                Files.deleteIfExists(directory.resolve(name));
+                var unused = access().call(() -> Files.deleteIfExists(directory.resolve(name)));
             }
         } catch (IOException e) {
             LOG.debug("cannot delete a lifeline in {}", directory, e);

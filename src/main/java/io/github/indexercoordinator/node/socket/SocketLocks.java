@@ -87,6 +87,7 @@ final class SocketLocks {
         if (target.locks().stream().anyMatch(LockKeys::isChosen)) {
             throw new IllegalArgumentException("exec accepts only configured jobs and groups");
         }
+        requireSharedStore();
         Duration patience = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
         RunInfo info = RunInfo.exec(node(), LockTarget.execKind(configuration.current(), names));
         Exec.Order order = new Exec.Order(target, patience, patience, info, resumed.isPresent());
@@ -95,10 +96,15 @@ final class SocketLocks {
 
     /** One try of {@code exec --slot}. If it is granted, this holds the locks until the client's command has exited. */
     ExecCall slot(String job, SlotCall call, Consumer<String> lines) {
-        if (!StoreConnections.hasSharedStore(configuration.current())) { // Every server would win the slot.
+        requireSharedStore();
+        return start(Exec.Order.ofSlot(configuration.current(), job, call), List.of(job), Optional.empty(), lines);
+    }
+
+    /** Otherwise every server would win a slot, and a line would work only while the node is up. */
+    private void requireSharedStore() {
+        if (!StoreConnections.hasSharedStore(configuration.current())) {
             throw new IllegalArgumentException(ExecMessages.NO_SHARED_STORE);
         }
-        return start(Exec.Order.ofSlot(configuration.current(), job, call), List.of(job), Optional.empty(), lines);
     }
 
     /** Continues an {@code exec --slot} that this user has started through an earlier process of this node. */

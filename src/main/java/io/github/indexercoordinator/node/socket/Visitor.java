@@ -209,14 +209,22 @@ final class Visitor {
 
     /** One try of {@code exec --slot}. The client repeats the same line for as long as it waits. */
     private Future<String> slot(List<String> words) {
-        if (words.size() != 4) {
-            return Future.failedFuture("usage: slot SECONDS UNIX_TIME UPTIME JOB");
+        boolean canStart = words.size() == 4;
+        if (!canStart && !(words.size() == 5 && words.get(4).equals("cannot-start"))) {
+            return Future.failedFuture("usage: slot SECONDS UNIX_TIME UPTIME JOB [cannot-start]");
         }
-        String id = new TriggerSlot(Duration.ofSeconds(Long.parseLong(words.get(0))))
-                .id(Instant.ofEpochSecond(Long.parseLong(words.get(1))));
-        Duration calledAt = Duration.ofMillis((long) (1000 * Double.parseDouble(words.get(2))));
+        Instant calledTime = Instant.ofEpochSecond(Long.parseLong(words.get(1)));
+        if (calledTime.isAfter(Instant.now().plus(Limits.SLOT_AHEAD))) {
+            return Future.failedFuture("UNIX_TIME " + calledTime + " is in the future; check the caller's clock");
+        }
+        double uptime = Double.parseDouble(words.get(2));
+        if (!(uptime >= 0 && uptime <= door.uptime().plus(Limits.SLOT_AHEAD).toSeconds())) {
+            return Future.failedFuture("UPTIME must be the first number of /proc/uptime at the time of the call");
+        }
+        String id = new TriggerSlot(Duration.ofSeconds(Long.parseLong(words.get(0)))).id(calledTime);
+        Duration calledAt = Duration.ofMillis((long) (1000 * uptime)).plus(BootClock.STEP);
         String job = door.indexer(words.get(3)).id();
-        ExecCall asked = locks.slot(job, new SlotCall(id, calledAt.plus(BootClock.STEP), user), this::send);
+        ExecCall asked = locks.slot(job, new SlotCall(id, calledAt, user, canStart), this::send);
         return relay(asked, result -> slotRefused(result, new ExecMessages(List.of(job))));
     }
 

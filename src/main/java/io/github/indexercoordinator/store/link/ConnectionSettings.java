@@ -1,12 +1,16 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.FileContent;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** What the clients of Redis and of MySQL read from their settings in the same way. */
 final class ConnectionSettings {
@@ -26,6 +30,11 @@ final class ConnectionSettings {
     static Duration connectLimit(Duration timeout) {
         Duration least = Duration.ofSeconds(2);
         return timeout.compareTo(least) > 0 ? timeout : least;
+    }
+
+    /** Builds a client's options off the event loop, because that reads password and certificate files. */
+    static <T> Future<T> read(Vertx vertx, Supplier<T> options) {
+        return Future.fromCompletionStage(FileAccess.inBackground(options::get), vertx.getOrCreateContext());
     }
 
     /** What a PEM file holds now: files are read for each new connection, so that one that was exchanged is used. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.link;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,7 @@ public final class LinkPair {
 
     /** An outage often starts with a closed connection, and only a later attempt shows why the server is unusable. */
     private synchronized void writeAttemptFailed(LinkFailure cause) {
-        if (outage != null && !outage.code().equals(cause.code())) {
+        if (outage != null && !Objects.equals(outage.getMessage(), cause.getMessage())) {
             writesDown(cause);
         }
     }
@@ -86,7 +87,7 @@ public final class LinkPair {
 
     private synchronized void readAttemptFailed(LinkFailure cause) {
         failedReadAttempts++;
-        if (writable && failedReadAttempts == FAILED_ATTEMPTS_UNTIL_DOWN) {
+        if (writable && failedReadAttempts >= FAILED_ATTEMPTS_UNTIL_DOWN) {
             store.down(cause);
         }
     }

@@ -35,12 +35,14 @@ final class MysqlClient {
     private final SocketClosingDriver driver = new SocketClosingDriver();
     private final int connectMillis;
     private final Pool pool;
+    private final Future<MySQLConnectOptions> connectOptions;
 
     private MysqlClient(Vertx vertx, MysqlAddress address, Supplier<MySQLConnectOptions> options) {
         connectMillis = (int) connectLimit(address.timeout()).toMillis();
+        connectOptions = ConnectionSettings.read(vertx, options);
         pool = driver.createPool(
                 vertx,
-                () -> Future.succeededFuture().map(now -> options.get()),
+                () -> connectOptions,
                 new PoolOptions()
                         .setMaxSize(1)
                         // Later than our own limit: a pool never finishes closing after its timeout has fired.
@@ -68,8 +70,8 @@ final class MysqlClient {
     }
 
     Future<SqlConnection> logIn() {
-        return pool.getConnection()
-                .timeout(connectMillis, TimeUnit.MILLISECONDS)
+        return connectOptions
+                .compose(read -> pool.getConnection().timeout(connectMillis, TimeUnit.MILLISECONDS))
                 .map(LocalInfileGuard::protect);
     }
 

@@ -39,9 +39,9 @@ final class MysqlErrors {
     static String advice(String code) {
         return switch (code) {
             case "1045", "1698", "1130" ->
-                "check the user and password, and that the account may connect from this host";
+                "MySQL refuses the login: check the user and password, and that the account may connect from this host";
             case "1044", "1049" -> "check the database in mysql.uri, and whether the user may use it";
-            case "TLS" -> "check mysql.tls: the CA, the host name and the client certificate";
+            case "TLS" -> "check mysql.tls.ca, the host name in mysql.uri and the client certificate";
             case "FILE" -> "make sure the file exists and the node's user can read it";
             default -> "see docs/mysql.md for the required table and grants";
         };

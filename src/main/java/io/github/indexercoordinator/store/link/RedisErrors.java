@@ -58,9 +58,10 @@ final class RedisErrors {
     /** What a person can do about a fault. */
     static String advice(String code) {
         return switch (code) {
-            case "WRONGPASS" -> "check the user name and password in the configuration against the server's ACL";
-            case "NOAUTH" -> "the server requires a password: set redis.password or redis.passwordFile";
-            case "TLS" -> "check the TLS settings: the CA, the host name and the client certificate";
+            case "WRONGPASS" ->
+                "Redis refuses the login: check the user name and password in the configuration against the server's ACL";
+            case "NOAUTH" -> "Redis refuses a login without a password: set redis.password or redis.passwordFile";
+            case "TLS" -> "check redis.tls.ca, the host name in redis.uris and the client certificate";
             case LinkFailure.UNFIT -> "check redis.topology, redis.uris and redis.sentinelMaster";
             case CROSS_SLOT -> "use the same namespace on every node";
             case "FILE" -> "make sure the file exists and the node's user can read it";

@@ -9,7 +9,6 @@ import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisConnection;
-import io.vertx.redis.client.RedisOptions;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
 import java.time.Duration;
@@ -64,14 +63,17 @@ final class RedisSession extends Link.Session {
 
     /** Opens a connection of its own client, for only the client's close frees a stuck socket. Fails with a {@link LinkFailure}. */
     static Link.Opening<RedisSession> open(Vertx vertx, RedisAddress address) {
-        RedisOptions options =
-                RedisClient.options(address, QUIET.multipliedBy(2).plus(address.timeout()));
-        Future<Redis> client = address.connectable(vertx)
-                .map(target -> Redis.createClient(vertx, options.setConnectionString(RedisClient.named(target))));
+        Future<Redis> client = ConnectionSettings.read(
+                        vertx,
+                        () -> RedisClient.options(address, QUIET.multipliedBy(2).plus(address.timeout())))
+                .compose(options -> address.connectable(vertx)
+                        .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS)
+                        .map(target ->
+                                Redis.createClient(vertx, options.setConnectionString(RedisClient.named(target)))));
         Runnable close = () -> client.onSuccess(RedisSession::closeQuietly);
-        Future<RedisSession> session = client.compose(Redis::connect)
-                .compose(RedisSession::admitted)
-                .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS)
+        Future<RedisSession> session = client.compose(created -> created.connect()
+                        .compose(RedisSession::admitted)
+                        .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS))
                 .map(connection -> new RedisSession(vertx, address, client.result(), connection))
                 .recover(cause -> {
                     close.run();
@@ -102,7 +104,11 @@ final class RedisSession extends Link.Session {
             return failure;
         }
         LinkFailure.Kind kind = failure.code().isEmpty() ? LinkFailure.Kind.NOT_SENT : failure.kind();
-        String message = "no connection to Redis at " + address.hostAndPort() + ": " + failure.getMessage();
+        // A server without TLS takes the handshake for an incomplete command, and waits for the rest.
+        boolean mayLackTls = address.encrypted()
+                && String.valueOf(failure.getMessage()).matches("no response .*|.*handshake timed out.*");
+        String message = "no connection to Redis at " + address.hostAndPort() + ": " + failure.getMessage()
+                + (mayLackTls ? " (if the server does not use TLS, write redis:// instead of rediss://)" : "");
         return failure.reworded(kind, message);
     }
 

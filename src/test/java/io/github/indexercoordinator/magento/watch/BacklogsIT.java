@@ -110,7 +110,7 @@ final class BacklogsIT {
         assertThat(look())
                 .hasEntrySatisfying(
                         "customer_grid",
-                        backlog -> assertThat(backlog.text()).contains("working-alone", "indexer:reset"));
+                        backlog -> assertThat(backlog.text("price")).contains("working-alone", "indexer:reset price"));
     }
 
     @Test

@@ -54,4 +54,13 @@ final class ProxiesTest {
                 .hasMessageStartingWith("https_proxy must be like")
                 .hasMessageNotContaining("s3cret");
     }
+
+    @Test
+    void anEmptyVariableDoesNotHideItsUpperCaseForm() {
+        Proxies proxies = new Proxies(
+                Map.of("https_proxy", "", "HTTPS_PROXY", "proxy:3128", "no_proxy", "", "NO_PROXY", "a.test"));
+
+        assertThat(proxies.select(true, "b.test", 443)).isPresent();
+        assertThat(proxies.select(true, "a.test", 443)).isEmpty();
+    }
 }

@@ -121,7 +121,7 @@ final class RealServicesIT {
                     .asString()
                     .endsWith("/ping/fail");
             assertThat(run(69, "notify", "test"))
-                    .contains("rejected left@example.test; the other recipients received it", "/***: ok");
+                    .contains("rejected left@example.test (", "550 ", "; the other recipients received it", "/***: ok");
         }
     }
 

@@ -13,6 +13,7 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.testing.Program;
@@ -87,16 +88,11 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void itKeepsTheLocksOfACommandThatSomebodyElseStarts() throws Exception {
-        try (Program program = connect();
-                Program other = connect()) {
-            assertTrue(ask(program, "exec price group.both").startsWith("guard "));
-            assertEquals("no price is held by web1 for 60 s", ask(other, "exec price"));
-            String until = ask(program, "until 1 2");
-            assertTrue(until.matches("until \\d+ \\d+"), until);
-            assertEquals("ok", ask(program, "empty 3"));
+    void execNeedsALockStoreAsItDoesInAJvm() throws Exception {
+        try (Program program = connect()) {
+            assertEquals("error " + ExecMessages.NO_SHARED_STORE, ask(program, "exec price group.both"));
             assertEquals("error exec accepts only configured jobs and groups", ask(program, "exec report"));
-            assertTrue(ask(other, "lock 0 price a").startsWith("ok "));
+            assertTrue(ask(program, "lock 0 price a").startsWith("ok "));
         }
     }
 

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,8 +49,9 @@ public record SettingDigests(Map<String, String> byKey) {
      * How two configurations differ.
      *
      * @param keys the settings that affect locking first; a job that only one side has is named once
+     * @param renamesJob whether each side has a job that the other lacks, and both have the same command
      */
-    public record Difference(List<String> keys, boolean affectsLocking) {}
+    public record Difference(List<String> keys, boolean affectsLocking, boolean renamesJob) {}
 
     public static SettingDigests of(Configuration configuration) {
         Map<String, String> byValue = new HashMap<>();
@@ -86,7 +88,17 @@ public record SettingDigests(Map<String, String> byKey) {
                 harmless.add(key);
             }
         }
-        return new Difference(Stream.concat(locking.stream(), harmless.stream()).toList(), !locking.isEmpty());
+        return new Difference(
+                Stream.concat(locking.stream(), harmless.stream()).toList(),
+                !locking.isEmpty(),
+                !Collections.disjoint(commandsExcept(commonJobs), other.commandsExcept(commonJobs)));
+    }
+
+    private Set<String> commandsExcept(Set<String> jobs) {
+        return jobs().stream()
+                .filter(job -> !jobs.contains(job))
+                .flatMap(job -> Stream.ofNullable(byKey.get(job + ".command")))
+                .collect(Collectors.toSet());
     }
 
     /** The names of the configured jobs. */

@@ -10,8 +10,14 @@ import java.util.Optional;
  *
  * @param since when it went down, if that is known
  * @param error why it is unusable; empty if it is up
+ * @param remedy a sentence for the operator, if the cause calls for a specific one
  */
-public record StoreStatus(String name, boolean required, Optional<Instant> since, Optional<String> error) {
+public record StoreStatus(
+        String name, boolean required, Optional<Instant> since, Optional<String> error, Optional<String> remedy) {
+    public StoreStatus(String name, boolean required, Optional<Instant> since, Optional<String> error) {
+        this(name, required, since, error, Optional.empty());
+    }
+
     public boolean isUp() {
         return error.isEmpty();
     }

@@ -1,0 +1,179 @@
+package io.github.indexercoordinator.config;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Accesses a path that the user has chosen, within a time limit. On a hung network mount, a system call can neither be
+ * interrupted nor timed out, so it runs on a separate thread that is abandoned at the limit. Thread-safe.
+ *
+ * <p>While a thread is stuck, further accesses with the same name fail at once. They work again as soon as it returns.
+ * If the mount was replaced, it never does, so a new attempt is allowed after a delay that doubles each time. A day of
+ * hanging thus costs about a dozen threads for each name.
+ */
+public final class FileAccess {
+    /** Leaves a busy file server time to respond. */
+    public static final Duration LIMIT = Duration.ofSeconds(10);
+
+    private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "file-access");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** The accesses that await a response, by name, the oldest first. */
+    private static final Map<String, List<Attempt>> PENDING = new HashMap<>();
+
+    private final String name;
+    private final Duration limit;
+
+    /** Blocking work that may throw {@code E}. */
+    @FunctionalInterface
+    public interface Work<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** The time limit has passed. The message names the path and says what to do. */
+    public static final class NoResponseException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private NoResponseException(String name) {
+            super(name + " does not respond; check the mount of its file system");
+        }
+    }
+
+    private record Attempt(long startNanos, CompletableFuture<?> result) {}
+
+    private FileAccess(String name, Duration limit) {
+        this.name = name;
+        this.limit = limit;
+    }
+
+    /** @param name the path, or a description that contains it */
+    public static FileAccess to(Object name) {
+        return new FileAccess(name.toString(), LIMIT);
+    }
+
+    /** The same access with a different time limit. */
+    public FileAccess within(Duration otherLimit) {
+        return new FileAccess(name, otherLimit);
+    }
+
+    /** Moves work that makes limited accesses off a thread that must not wait even that long, such as an event loop. */
+    public static <T> CompletableFuture<T> inBackground(Work<T, ?> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        THREADS.execute(() -> complete(result, work, late -> {}));
+        return result;
+    }
+
+    /** Starts the work. The result fails with a {@link NoResponseException} at the limit. */
+    public <T> CompletableFuture<T> start(Work<T, ?> work) {
+        return start(work, late -> {});
+    }
+
+    /** Waits for the work, at most until the limit. */
+    public <T, E extends Exception> T call(Work<T, E> work) throws E, NoResponseException {
+        return call(work, late -> {});
+    }
+
+    /** @param discard disposes of a result that arrives after the limit */
+    @SuppressWarnings("unchecked") // Apart from the timeout, only the work completes the result.
+    public <T, E extends Exception> T call(Work<T, E> work, Consumer<T> discard) throws E, NoResponseException {
+        try {
+            return start(work, discard).join();
+        } catch (CompletionException wrapped) {
+            Throwable cause = wrapped.getCause();
+            if (cause instanceof Error error) {
+                throw error;
+            }
+            if (cause instanceof NoResponseException timeout) {
+                throw timeout;
+            }
+            throw (E) (cause == null ? wrapped : cause);
+        }
+    }
+
+    private <T> CompletableFuture<T> start(Work<T, ?> work, Consumer<T> discard) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Attempt attempt = new Attempt(System.nanoTime(), result);
+        if (!admit(attempt)) {
+            return CompletableFuture.failedFuture(new NoResponseException(name));
+        }
+        try {
+            THREADS.execute(() -> complete(result, () -> runAttempt(attempt, work), discard));
+        } catch (OutOfMemoryError noThread) {
+            forget(attempt);
+            throw noThread;
+        }
+        // Unlike a delayed task, the timer of completeOnTimeout is cancelled by the result.
+        var unused = result.handle((value, failure) -> false)
+                .completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(timedOut -> {
+                    if (timedOut) {
+                        result.completeExceptionally(new NoResponseException(name));
+                    }
+                });
+        return result;
+    }
+
+    private <T> T runAttempt(Attempt attempt, Work<T, ?> work) throws Exception {
+        try {
+            return work.run();
+        } finally {
+            forget(attempt);
+        }
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, Work<T, ?> work, Consumer<T> discard) {
+        try {
+            T value = work.run();
+            if (!result.complete(value)) {
+                discard.accept(value);
+            }
+        } catch (Exception | Error failure) {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private boolean admit(Attempt attempt) {
+        synchronized (PENDING) {
+            List<Attempt> pending = PENDING.computeIfAbsent(name, first -> new ArrayList<>());
+            if (!pending.isEmpty() && hasTimedOut(pending.get(0))) {
+                long newest = pending.get(pending.size() - 1).startNanos();
+                long delay =
+                        Math.max(2 * limit.toNanos(), newest - pending.get(0).startNanos());
+                if (attempt.startNanos() - newest < delay) {
+                    return false;
+                }
+            }
+            return pending.add(attempt);
+        }
+    }
+
+    private static boolean hasTimedOut(Attempt attempt) {
+        return attempt.result()
+                .handle((value, failure) -> failure instanceof NoResponseException)
+                .getNow(false);
+    }
+
+    /** A response also ends the delay that older attempts cause, which may be stuck on a mount that was replaced. */
+    private void forget(Attempt attempt) {
+        synchronized (PENDING) {
+            PENDING.computeIfPresent(name, (key, pending) -> {
+                pending.subList(0, pending.indexOf(attempt) + 1)
+                        .removeIf(older -> older.equals(attempt) || hasTimedOut(older));
+                return pending.isEmpty() ? null : pending;
+            });
+        }
+    }
+}

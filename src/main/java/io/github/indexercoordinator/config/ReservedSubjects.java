@@ -1,0 +1,28 @@
+package io.github.indexercoordinator.config;
+
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import java.util.Optional;
+
+/** The subjects of problems that are not jobs. A silence names only a subject, so it also mutes a job of that name. */
+public final class ReservedSubjects {
+    private ReservedSubjects() {}
+
+    /** What the name stands for apart from a job; empty if it is free. */
+    public static Optional<String> meaning(String name, Configuration configuration) {
+        return meaning(name, configuration.node(), configuration.magento());
+    }
+
+    static Optional<String> meaning(String name, String node, Optional<MagentoSettings> magento) {
+        if (name.matches("redis(-[1-7])?|mysql")) {
+            return Optional.of("the lock store " + name);
+        }
+        if (name.matches("cron|cron_jobs")) {
+            return magento.filter(MagentoSettings::monitorCron).map(monitored -> "Magento's cron");
+        }
+        return switch (name) {
+            case "deployment" -> Optional.of("deployments");
+            case "fleet" -> Optional.of("the whole fleet");
+            default -> name.equals(node) ? Optional.of("the node " + node) : Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package io.github.indexercoordinator.config;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Warns about schedules that run at other times than their author probably expects. */
+record ScheduleWarnings(Values values, ZoneId hostZone) {
+    private static final List<Instant> WINTER_AND_SUMMER =
+            List.of(Instant.parse("2027-01-15T00:00:00Z"), Instant.parse("2027-07-15T00:00:00Z"));
+
+    /** The zone in which cron runs on this host. */
+    static ZoneId hostZone(Map<String, String> environment) {
+        try {
+            return ZoneId.of(environment.getOrDefault("TZ", "").replaceFirst("^:", ""));
+        } catch (DateTimeException unsetOrNotAName) {
+            return ZoneId.systemDefault();
+        }
+    }
+
+    void check(Collection<IndexerSettings> jobs) {
+        for (IndexerSettings job : jobs) {
+            job.schedule().ifPresent(schedule -> checkWeekdays(job, Schema.SCHEDULE, schedule));
+            job.policy().expectSchedule().ifPresent(schedule -> checkWeekdays(job, Schema.EXPECT_SCHEDULE, schedule));
+        }
+        if (!WINTER_AND_SUMMER.stream().map(hostZone.getRules()::getOffset).allMatch(ZoneOffset.UTC::equals)) {
+            checkZone(jobs);
+        }
+    }
+
+    private void checkWeekdays(IndexerSettings job, Key<?> key, Schedule schedule) {
+        schedule.expression()
+                .withQuartzWeekdays()
+                .ifPresent(corrected -> values.warn(
+                        values.origin(job.id(), key),
+                        "has the ? of Quartz, where 1 is Sunday, but here 1 is Monday; for the days that Quartz means,"
+                                + " write " + key.name() + ": \"" + corrected + "\", or else replace ? with *"));
+    }
+
+    /** One warning covers all jobs, because one line corrects them all. */
+    private void checkZone(Collection<IndexerSettings> jobs) {
+        List<String> paths = jobs.stream()
+                .filter(job -> !values.has(values.origin(job.id(), Schema.SCHEDULE_ZONE)))
+                .flatMap(job -> Stream.concat(
+                        atFixedHours(job, Schema.SCHEDULE, job.schedule()),
+                        atFixedHours(job, Schema.EXPECT_SCHEDULE, job.policy().expectSchedule())))
+                .distinct()
+                .toList();
+        if (!paths.isEmpty()) {
+            values.warn(
+                    paths.get(0),
+                    "is in UTC" + (paths.size() > 1 ? ", like " + (paths.size() - 1) + " more" : "")
+                            + ", but this server's time zone is " + hostZone + "; under defaults, write scheduleZone: "
+                            + hostZone + ", or scheduleZone: UTC to keep it");
+        }
+    }
+
+    private Stream<String> atFixedHours(IndexerSettings job, Key<?> key, Optional<Schedule> schedule) {
+        return schedule.stream()
+                .filter(given -> !given.expression().everyHour())
+                .map(given -> values.origin(job.id(), key));
+    }
+}

@@ -1,0 +1,101 @@
+package io.github.indexercoordinator.guard;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command whose guard is still being started on another thread. A guard starts nothing before it has received a
+ * deadline, and only {@link #admit} can give it one. So a start that was stopped before then never runs its command.
+ */
+final class BackgroundStart implements GuardedProcess {
+    private final GuardedCommand command;
+    private final Promise<Ending> ended = Promise.promise();
+    private final Promise<Void> aboutToKillChildren = Promise.promise();
+
+    private GuardTerm term;
+    private boolean stopped;
+    private @Nullable GuardedRun run;
+
+    BackgroundStart(GuardedCommand command, GuardTerm first) {
+        this.command = command;
+        this.term = first;
+    }
+
+    /** Creates the run with the newest deadlines, and forwards all later calls to it. Fails if it was stopped. */
+    synchronized GuardedRun admit(Function<GuardTerm, GuardedRun> factory) throws CommandStartException {
+        if (stopped) {
+            throw stoppedBeforeStart();
+        }
+        GuardedRun admitted = factory.apply(term);
+        run = admitted;
+        return admitted;
+    }
+
+    void started(GuardedProcess process) {
+        process.aboutToKillChildren().onComplete(aboutToKillChildren);
+        process.ended().onComplete(ended);
+    }
+
+    void failed(Exception cause) {
+        ended.tryFail(cause);
+    }
+
+    private CommandStartException stoppedBeforeStart() {
+        return CommandStartException.mishap("the run was stopped before its command had started"
+                + command.directory()
+                        .map(directory -> "; if the start hung, check the mount of " + directory)
+                        .orElse(""));
+    }
+
+    @Override
+    public synchronized void extend(GuardTerm newTerm) {
+        term = newTerm;
+        if (run != null) {
+            run.extend(newTerm);
+        }
+    }
+
+    @Override
+    public synchronized void stop() {
+        stopped = true;
+        if (run == null) {
+            failed(stoppedBeforeStart());
+        } else {
+            run.stop();
+        }
+    }
+
+    @Override
+    public synchronized void signal(String name) {
+        if (run == null) {
+            stop();
+        } else {
+            run.signal(name);
+        }
+    }
+
+    @Override
+    public synchronized Future<Set<TcpConnection>> connections() {
+        return run == null ? Future.succeededFuture(Set.of()) : run.connections();
+    }
+
+    @Override
+    public Future<Void> aboutToKillChildren() {
+        return aboutToKillChildren.future();
+    }
+
+    @Override
+    public synchronized void killChildren() {
+        if (run != null) {
+            run.killChildren();
+        }
+    }
+
+    @Override
+    public Future<Ending> ended() {
+        return ended.future();
+    }
+}

@@ -1,0 +1,132 @@
+package io.github.indexercoordinator.monitor.notify;
+
+import io.github.indexercoordinator.monitor.notify.MailTransport.Mail;
+import io.github.indexercoordinator.monitor.notify.MailTransport.Refusal;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends mail to a target's recipients, and retries it for those that the server has deferred, as greylisting does. The
+ * others receive each mail once and without delay. The waiting mails are kept in memory. Not thread-safe.
+ */
+final class MailDelivery {
+    private static final Logger LOG = LoggerFactory.getLogger(MailDelivery.class);
+    private static final Duration FIRST_DELAY = Duration.ofSeconds(5);
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+    private static final int MAX_WAITING = 100;
+
+    private final MailTransport transport;
+    private final InstantSource clock;
+    private final Map<String, Backlog> backlogs = new LinkedHashMap<>();
+
+    /** One recipient's waiting mails, the oldest first. */
+    private static final class Backlog {
+        final Deque<Mail> mails = new ArrayDeque<>();
+        Refusal refusal;
+        Duration delay = FIRST_DELAY;
+        Instant dueAt;
+
+        Backlog(Refusal refusal, Instant now) {
+            this.refusal = refusal;
+            dueAt = now.plus(delay);
+        }
+
+        void add(Mail mail) {
+            mails.addLast(mail);
+            if (mails.size() > MAX_WAITING) {
+                LOG.warn("dropped the mail \"{}\" to {}", mails.removeFirst().subject(), refusal.describe());
+            }
+        }
+    }
+
+    MailDelivery(MailTransport transport, InstantSource clock) {
+        this.transport = transport;
+        this.clock = clock;
+    }
+
+    /** Succeeds if the server accepts at least one recipient. The result names those that it has rejected for good. */
+    Future<Optional<String>> send(Mail mail) {
+        List<String> all = transport.target().to();
+        // A recipient must not get "resolved" before the "opened" that is still waiting.
+        List<String> ready =
+                all.stream().filter(to -> !backlogs.containsKey(to)).toList();
+        List<String> recipients = ready.isEmpty() ? all : ready;
+        return transport.send(mail, recipients).map(refusals -> {
+            all.stream()
+                    .filter(to -> !recipients.contains(to))
+                    .forEach(to -> Optional.ofNullable(backlogs.get(to)).ifPresent(backlog -> backlog.add(mail)));
+            refusals.stream()
+                    .filter(refusal -> !refusal.permanent())
+                    .forEach(refusal -> backlogs.computeIfAbsent(
+                                    refusal.recipient(), to -> new Backlog(refusal, clock.instant()))
+                            .add(mail));
+            return describe(
+                    "rejected", refusals.stream().filter(Refusal::permanent).toList());
+        });
+    }
+
+    boolean isRetryDue() {
+        return backlogs.values().stream().anyMatch(this::isDue);
+    }
+
+    private boolean isDue(Backlog backlog) {
+        return !clock.instant().isBefore(backlog.dueAt);
+    }
+
+    /** Tries the oldest mail of each recipient that is due. The result is that of {@link #send}. Never fails. */
+    Future<Optional<String>> retry() {
+        List<Future<Optional<Refusal>>> attempts = List.copyOf(backlogs.values()).stream()
+                .filter(this::isDue)
+                .map(this::retry)
+                .toList();
+        return Future.all(attempts)
+                .map(all -> describe(
+                        "rejected",
+                        attempts.stream()
+                                .flatMap(attempt -> attempt.result().stream())
+                                .filter(Refusal::permanent)
+                                .toList()));
+    }
+
+    private Future<Optional<Refusal>> retry(Backlog backlog) {
+        String recipient = backlog.refusal.recipient();
+        return transport.sendToOne(backlog.mails.getFirst(), recipient).map(refusal -> {
+            if (refusal.isPresent() && !refusal.get().permanent()) {
+                backlog.refusal = refusal.get();
+                backlog.delay = Collections.min(List.of(backlog.delay.multipliedBy(2), MAX_DELAY));
+                backlog.dueAt = clock.instant().plus(backlog.delay);
+            } else {
+                backlog.mails.removeFirst();
+                backlogs.values().removeIf(each -> each.mails.isEmpty());
+            }
+            return refusal;
+        });
+    }
+
+    /** Names the recipients that have waiting mails, with the server's last reply. */
+    Optional<String> deferred() {
+        return describe(
+                "deferred",
+                backlogs.values().stream().map(backlog -> backlog.refusal).toList());
+    }
+
+    private static Optional<String> describe(String verb, List<Refusal> refusals) {
+        return refusals.isEmpty()
+                ? Optional.empty()
+                : Optional.of(refusals.stream()
+                        .map(Refusal::describe)
+                        .collect(Collectors.joining(", ", "the server " + verb + " ", "")));
+    }
+}

@@ -1,0 +1,39 @@
+package io.github.indexercoordinator.monitor.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.cli.CommandLines;
+import io.github.indexercoordinator.cli.HostParts;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.e2e.Fleet;
+import io.github.indexercoordinator.testing.ScriptedLauncher;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class NextStepTest {
+    private final NextStep step = new NextStep("root", ConfigurationLoader.OF_SYSTEM);
+
+    @Test
+    void proseThatNamesTheProductStaysAsItIs() {
+        String remedy = "upgrade indexer-coordinator on this server";
+
+        assertThat(step.lines(remedy)).containsExactly(remedy);
+    }
+
+    @Test
+    void everyCommandIsRecognized() throws Exception {
+        Configuration configured = Fleet.configuration("web1", "");
+        HostParts host = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
+        Set<String> commands = CommandLines.create(file -> configured, configuration -> 0, host)
+                .getSubcommands()
+                .keySet();
+
+        assertThat(commands)
+                .isNotEmpty()
+                .allSatisfy(command -> assertThat(step.lines("indexer-coordinator " + command))
+                        .containsExactly("sudo indexer-coordinator " + command));
+    }
+}
