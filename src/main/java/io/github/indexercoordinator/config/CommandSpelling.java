@@ -22,15 +22,23 @@ final class CommandSpelling {
 
     private static final String INTERPRETER = "(\\S*/)?(php[\\d.]*|python[\\d.]*|node|perl|ruby|(ba|da|z)?sh)";
     private static final String SCRIPT = "\\S*(\\.(php|sh|py|js|pl|rb|phar)|\\b(magento|artisan|console))";
+    private static final String PLAIN_WORDS = "[^\\n&|;<>'\"$`]+";
+
+    /** Keeps the time to load a file linear. A longer command is generated or a script, and rarely mistyped. */
+    private static final int MAX_LENGTH = 2000;
+
+    /** These programs take the words after the line for themselves. */
+    private static final Pattern READS_PAST_LINE = Pattern.compile("(.*/)?(su|runuser|find)");
+
     private static final Pattern OPTION = Pattern.compile("--?[A-Za-z][\\w-]*");
     private static final Pattern OPTION_WITH_VALUE = Pattern.compile("(?s)(.*\\s)?-\\S*=\\S+");
 
     /** A path with a space, such as {@code /opt/my app/run}, does not start like this. */
     private static final Pattern PROGRAM_WITH_ARGUMENTS =
-            Pattern.compile("([\\w.-]+|" + INTERPRETER + "|" + SCRIPT + "|\\S*bin/[\\w.-]+)( +[^\\s&|;<>'\"$`]+)+");
+            Pattern.compile("([\\w.-]+|" + INTERPRETER + "|" + SCRIPT + "|\\S*bin/[\\w.-]+) " + PLAIN_WORDS);
 
     private static final Pattern SEVERAL_ARGUMENTS =
-            Pattern.compile("(" + SCRIPT + "|--?[A-Za-z][\\w-]*|\\S+(?=.* --?[A-Za-z]))( +[^\\s&|;<>'\"$`]+)+");
+            Pattern.compile("(" + SCRIPT + "|--?[A-Za-z][\\w-]*|\\S+(?=.* --?[A-Za-z])) " + PLAIN_WORDS);
     private static final Pattern TAKES_A_LINE =
             Pattern.compile("-[a-z]*[cer]|--command|(.*/)?(ssh|su|runuser|echo|printf|logger)");
 
@@ -76,8 +84,11 @@ final class CommandSpelling {
                 || !list.getValue().stream().allMatch(ScalarNode.class::isInstance)) {
             return Optional.empty();
         }
-        return new CommandSpelling(fileLines)
-                .check(list.getValue().stream().map(ScalarNode.class::cast).toList());
+        List<ScalarNode> items =
+                list.getValue().stream().map(ScalarNode.class::cast).toList();
+        return items.stream().mapToInt(item -> item.getValue().length() + 1).sum() > MAX_LENGTH
+                ? Optional.empty()
+                : new CommandSpelling(fileLines).check(items);
     }
 
     private Optional<String> check(List<ScalarNode> items) {
@@ -138,12 +149,14 @@ final class CommandSpelling {
     private Word restoreYamlComment(Word word) {
         String line = fileLine(word.node().getEndMark().getLine());
         int column = word.node().getEndMark().getColumn();
-        String rest = column <= line.codePointCount(0, line.length())
-                ? line.substring(line.offsetByCodePoints(0, column))
-                : "";
         if (!word.isUnquoted()
                 || !word.text().contains(" ")
-                || !COMMENT.matcher(rest).matches()) {
+                || line.length() > MAX_LENGTH
+                || column > line.codePointCount(0, line.length())) {
+            return word;
+        }
+        String rest = line.substring(line.offsetByCodePoints(0, column));
+        if (!COMMENT.matcher(rest).matches()) {
             return word;
         }
         boolean insideQuotes = word.text().replaceAll("'[^']*'|\"[^\"]*\"", "").matches(".*['\"].*");
@@ -163,6 +176,9 @@ final class CommandSpelling {
         String text = word.text();
         String previous = "";
         int first = word.node().getStartMark().getLine();
+        if (first == word.node().getEndMark().getLine() || word.node().getScalarStyle() == ScalarStyle.LITERAL) {
+            return word;
+        }
         for (int index = first; index <= word.node().getEndMark().getLine(); index++) {
             String line = index == first ? startOf(word) : fileLine(index).strip();
             String next = text.contains(previous + " " + line) ? line : line.replaceFirst("['\"]?[,\\]}\\s]*$", "");
@@ -217,7 +233,9 @@ final class CommandSpelling {
     private void useWordsAfterLine(int index) {
         Word line = words.get(index);
         List<Word> after = words.subList(index + 1, words.size());
-        if (after.isEmpty() || USES_NAME.matcher(line.text()).find()) {
+        if (after.isEmpty()
+                || USES_NAME.matcher(line.text()).find()
+                || texts().subList(0, index).stream().anyMatch(READS_PAST_LINE.asMatchPredicate())) {
             return;
         }
         boolean named = NAME_OF_SHELL.matcher(after.get(0).text()).matches();
@@ -228,7 +246,11 @@ final class CommandSpelling {
             }
         } else if (after.size() > 1 || !named) {
             causes.add("the shell runs only the first word after -c, and ignores the others");
-            String rest = after.stream().skip(named ? 1 : 0).map(Word::text).collect(Collectors.joining(" "));
+            String rest = after.stream()
+                    .skip(named ? 1 : 0)
+                    .map(word ->
+                            word.text().contains(" ") && !word.isUnquoted() ? '"' + word.text() + '"' : word.text())
+                    .collect(Collectors.joining(" "));
             after.clear();
             words.set(index, line.with(line.text() + " " + rest));
         }
@@ -248,7 +270,7 @@ final class CommandSpelling {
                         split.isEmpty()
                                 ? "the program's name includes the words after it"
                                 : "words without a comma between them form one argument");
-                List.of(word.text().split(" +", -1)).forEach(part -> split.add(word.with(part)));
+                List.of(word.text().strip().split(" +", -1)).forEach(part -> split.add(word.with(part)));
             } else {
                 split.add(word);
             }

@@ -1,8 +1,11 @@
 package io.github.indexercoordinator.config;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -18,8 +22,8 @@ import java.util.function.Consumer;
  * interrupted nor timed out, so it runs on a separate thread that is abandoned at the limit. Thread-safe.
  *
  * <p>While a thread is stuck, further accesses with the same name fail at once. They work again as soon as it returns.
- * If the mount was replaced, it never does, so a new attempt is allowed after a delay that doubles each time. A day of
- * hanging thus costs about a dozen threads for each name.
+ * If the mount was replaced, it never does, so a change of the mount table allows a new attempt. So does a delay that
+ * doubles each time: a day of hanging costs about a dozen threads for each name, and there are at most 32 such attempts.
  */
 public final class FileAccess {
     /** Leaves a busy file server time to respond. */
@@ -33,6 +37,8 @@ public final class FileAccess {
 
     /** The accesses that await a response, by name, the oldest first. */
     private static final Map<String, List<Attempt>> PENDING = new HashMap<>();
+
+    private static final int MAX_RETRIES = 32;
 
     private final String name;
     private final Duration limit;
@@ -52,14 +58,15 @@ public final class FileAccess {
         }
     }
 
-    private record Attempt(long startNanos, CompletableFuture<?> result) {}
+    /** @param mounts a hash of the mount table when it timed out */
+    private record Attempt(long startNanos, CompletableFuture<?> result, AtomicInteger mounts) {}
 
     private FileAccess(String name, Duration limit) {
         this.name = name;
         this.limit = limit;
     }
 
-    /** @param name the path, or a description that contains it */
+    /** An access with the usual limit. The name is the path, or a description that contains it. */
     public static FileAccess to(Object name) {
         return new FileAccess(name.toString(), LIMIT);
     }
@@ -86,7 +93,7 @@ public final class FileAccess {
         return call(work, late -> {});
     }
 
-    /** @param discard disposes of a result that arrives after the limit */
+    /** Like {@link #call(Work)}, and passes a result that arrives after the limit to {@code discard}. */
     @SuppressWarnings("unchecked") // Apart from the timeout, only the work completes the result.
     public <T, E extends Exception> T call(Work<T, E> work, Consumer<T> discard) throws E, NoResponseException {
         try {
@@ -105,7 +112,7 @@ public final class FileAccess {
 
     private <T> CompletableFuture<T> start(Work<T, ?> work, Consumer<T> discard) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Attempt attempt = new Attempt(System.nanoTime(), result);
+        Attempt attempt = new Attempt(System.nanoTime(), result, new AtomicInteger());
         if (!admit(attempt)) {
             return CompletableFuture.failedFuture(new NoResponseException(name));
         }
@@ -120,6 +127,7 @@ public final class FileAccess {
                 .completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS)
                 .thenAccept(timedOut -> {
                     if (timedOut) {
+                        attempt.mounts().set(mountTable());
                         result.completeExceptionally(new NoResponseException(name));
                     }
                 });
@@ -148,15 +156,29 @@ public final class FileAccess {
     private boolean admit(Attempt attempt) {
         synchronized (PENDING) {
             List<Attempt> pending = PENDING.computeIfAbsent(name, first -> new ArrayList<>());
-            if (!pending.isEmpty() && hasTimedOut(pending.get(0))) {
-                long newest = pending.get(pending.size() - 1).startNanos();
-                long delay =
-                        Math.max(2 * limit.toNanos(), newest - pending.get(0).startNanos());
-                if (attempt.startNanos() - newest < delay) {
-                    return false;
-                }
-            }
-            return pending.add(attempt);
+            boolean stuck = !pending.isEmpty() && hasTimedOut(pending.get(0));
+            return (!stuck || mayTryAgain(pending, attempt.startNanos())) && pending.add(attempt);
+        }
+    }
+
+    private boolean mayTryAgain(List<Attempt> pending, long nowNanos) {
+        Attempt newest = pending.get(pending.size() - 1);
+        long waited = nowNanos - newest.startNanos();
+        long retries = pending.stream()
+                .filter(each -> each.startNanos() - pending.get(0).startNanos() >= 2 * limit.toNanos())
+                .count();
+        return retries < MAX_RETRIES
+                && waited >= 2 * limit.toNanos()
+                && (waited >= newest.startNanos() - pending.get(0).startNanos()
+                        || newest.mounts().get() != mountTable());
+    }
+
+    /** The kernel answers this without asking any file system. */
+    private static int mountTable() {
+        try {
+            return Arrays.hashCode(Files.readAllBytes(Path.of("/proc/self/mountinfo")));
+        } catch (IOException notLinux) {
+            return 0;
         }
     }
 

@@ -96,8 +96,9 @@ public final class Redactor {
     public int maskableLength(String unfinished) {
         BitSet hidden = findSecrets(unfinished);
         Matcher login = UNFINISHED_LOGIN.matcher(unfinished);
-        int length =
-                login.find(Math.max(0, unfinished.length() - MAX_ENCODED_LENGTH)) ? login.start() : unfinished.length();
+        int length = login.find(Math.max(unfinished.lastIndexOf(' '), unfinished.lastIndexOf('"')) + 1)
+                ? login.start()
+                : unfinished.length();
         for (String secret : secrets) {
             length = Math.min(length, startOfUnfinished(secret, unfinished));
         }

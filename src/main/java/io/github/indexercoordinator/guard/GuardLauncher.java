@@ -118,8 +118,10 @@ public final class GuardLauncher implements CommandLauncher {
         String mark = mark();
         // A command that keeps our own standard streams leaves none to the guard.
         try (@Nullable FifoChannel fifos = command.streams() == Streams.CAPTURED ? null : FifoChannel.open()) {
-            Process guard = FileAccess.to(
-                            command.directory().map(Path::toString).orElse("the working directory"))
+            Process guard = FileAccess.to("the working directory"
+                            + command.directory()
+                                    .map(directory -> " " + directory)
+                                    .orElse(""))
                     .within(GuardedRun.START_LIMIT)
                     .call(() -> start(command, mark, cgroup, fifos), Process::destroyForcibly);
             if (fifos != null) {

@@ -77,8 +77,8 @@ final class CrashMarker implements EventPublisher {
     }
 
     /** Checks for a crash and creates the file. Call it once the node has started. */
-    CompletionStage<Void> start() {
-        return onDisk(() -> {
+    void start() {
+        var unused = onDisk(() -> {
             Optional<JsonFields> earlier = Files.exists(file) ? Optional.of(read()) : Optional.empty();
             // A second node with the same name must neither report the first as crashed nor delete its file.
             owned = earlier.filter(CrashMarker::isAlive).isEmpty();

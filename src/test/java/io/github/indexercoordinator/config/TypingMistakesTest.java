@@ -48,6 +48,7 @@ final class TypingMistakesTest {
                 "[sh, -c, 'x \"$0\"', ARG]",
                 "[bash, job.sh, -c, conf, more]",
                 "[php,artisan,report]",
+                "[su, -s, /bin/sh, -c, 'php feed.php', www-data]",
                 "['/opt/my app/run', 'two --words']",
                 "[ssh, host, bin/feed --full]",
                 "⏎- sh⏎- -c⏎- |⏎  cd /tmp # a comment⏎  bin/feed",

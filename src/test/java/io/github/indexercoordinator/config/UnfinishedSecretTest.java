@@ -26,5 +26,6 @@ final class UnfinishedSecretTest {
             assertThat(pieces).as("after %d characters", arrived).doesNotContain("Z");
         }
         assertThat(redactor.maskableLength(line)).isEqualTo(line.length());
+        assertThat(redactor.maskableLength("https://app:" + "Z".repeat(1000))).isEqualTo("https".length());
     }
 }

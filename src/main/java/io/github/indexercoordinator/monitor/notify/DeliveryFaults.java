@@ -45,29 +45,20 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
         return with(Kind.FAILING, Optional.of(continued(Kind.FAILING, node, error, now)));
     }
 
-    /**
-     * The faults after a message was accepted.
-     *
-     * @param rejected names the recipients that did not get the message
-     * @param deferred names the recipients for which it will be sent again
-     */
-    DeliveryFaults delivered(String node, Optional<String> rejected, Optional<String> deferred, Instant now) {
+    /** @param rejected names the recipients that did not get the message */
+    DeliveryFaults delivered(String node, Optional<String> rejected, Instant now) {
         Optional<Fault> bypassed = get(Kind.FAILING)
                 .filter(fault -> !fault.node.equals(node))
                 .map(fault -> new Fault(fault.node, fault.node, fault.error, now))
                 .or(() -> get(Kind.BYPASSED).filter(fault -> !fault.node.equals(node)));
         return NONE.with(Kind.BYPASSED, bypassed)
-                .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)))
-                .with(Kind.DEFERRED, deferred.map(names -> continued(Kind.DEFERRED, node, names, now)));
+                .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)));
     }
 
-    /** The faults after an attempt for deferred recipients, which says nothing about the others. */
-    DeliveryFaults retried(String node, Optional<String> rejected, Optional<String> deferred, Instant now) {
-        Map<Kind, Fault> others = new TreeMap<>(byKind);
-        others.remove(Kind.DEFERRED);
-        return new DeliveryFaults(others)
-                .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)))
-                .with(Kind.DEFERRED, deferred.map(names -> continued(Kind.DEFERRED, node, names, now)));
+    /** Replaces all faults with those of the recipients whose mails wait, or were rejected at a retry. */
+    DeliveryFaults waiting(String node, Optional<String> deferred, Optional<String> rejected, Instant now) {
+        return NONE.with(Kind.DEFERRED, deferred.map(names -> continued(Kind.DEFERRED, node, names, now)))
+                .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)));
     }
 
     private Fault continued(Kind kind, String node, String error, Instant now) {

@@ -30,6 +30,7 @@ final class MailDelivery {
     private final MailTransport transport;
     private final InstantSource clock;
     private final Map<String, Backlog> backlogs = new LinkedHashMap<>();
+    private boolean retrying;
 
     /** One recipient's waiting mails, the oldest first. */
     private static final class Backlog {
@@ -46,8 +47,12 @@ final class MailDelivery {
         void add(Mail mail) {
             mails.addLast(mail);
             if (mails.size() > MAX_WAITING) {
-                LOG.warn("dropped the mail \"{}\" to {}", mails.removeFirst().subject(), refusal.describe());
+                logDropped(mails.removeFirst());
             }
+        }
+
+        void logDropped(Mail mail) {
+            LOG.warn("dropped the mail \"{}\" to {}", mail.subject(), refusal.describe());
         }
     }
 
@@ -78,7 +83,7 @@ final class MailDelivery {
     }
 
     boolean isRetryDue() {
-        return backlogs.values().stream().anyMatch(this::isDue);
+        return !retrying && backlogs.values().stream().anyMatch(this::isDue);
     }
 
     private boolean isDue(Backlog backlog) {
@@ -91,7 +96,9 @@ final class MailDelivery {
                 .filter(this::isDue)
                 .map(this::retry)
                 .toList();
+        retrying = true;
         return Future.all(attempts)
+                .andThen(done -> retrying = false)
                 .map(all -> describe(
                         "rejected",
                         attempts.stream()
@@ -102,13 +109,14 @@ final class MailDelivery {
 
     private Future<Optional<Refusal>> retry(Backlog backlog) {
         String recipient = backlog.refusal.recipient();
-        return transport.sendToOne(backlog.mails.getFirst(), recipient).map(refusal -> {
+        Mail oldest = backlog.mails.getFirst();
+        return transport.sendToOne(oldest, recipient, Channel.TIMEOUT).map(refusal -> {
             if (refusal.isPresent() && !refusal.get().permanent()) {
                 backlog.refusal = refusal.get();
                 backlog.delay = Collections.min(List.of(backlog.delay.multipliedBy(2), MAX_DELAY));
                 backlog.dueAt = clock.instant().plus(backlog.delay);
             } else {
-                backlog.mails.removeFirst();
+                backlog.mails.remove(oldest);
                 backlogs.values().removeIf(each -> each.mails.isEmpty());
             }
             return refusal;
@@ -120,6 +128,11 @@ final class MailDelivery {
         return describe(
                 "deferred",
                 backlogs.values().stream().map(backlog -> backlog.refusal).toList());
+    }
+
+    /** Logs the mails that are given up, because the node stops or the target has changed. */
+    void close() {
+        backlogs.values().forEach(backlog -> backlog.mails.forEach(backlog::logDropped));
     }
 
     private static Optional<String> describe(String verb, List<Refusal> refusals) {

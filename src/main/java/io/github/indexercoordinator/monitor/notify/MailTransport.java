@@ -30,7 +30,7 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     private static final String PASSWORD_METHODS = "NTLM DIGEST-MD5 CRAM-SHA256 CRAM-SHA1 CRAM-MD5 LOGIN PLAIN";
 
     /** Keeps the follow-up for refused recipients from prolonging a delivery much. */
-    private static final Duration SINGLE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration FOLLOW_UP_TIMEOUT = Duration.ofSeconds(5);
 
     /** A subject and a text. */
     record Mail(String subject, String text) {}
@@ -55,7 +55,7 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
                     // The client does not report the reply for each recipient, so each is tried alone.
                     List<Future<Optional<Refusal>>> others = recipients.stream()
                             .filter(to -> !result.getRecipients().contains(new EmailAddress(to).getEmail()))
-                            .map(to -> sendToOne(mail, to))
+                            .map(to -> sendToOne(mail, to, FOLLOW_UP_TIMEOUT))
                             .toList();
                     return Future.all(others)
                             .map(all -> others.stream()
@@ -65,10 +65,10 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     }
 
     /** Empty if the mail was accepted. Never fails. */
-    Future<Optional<Refusal>> sendToOne(Mail mail, String recipient) {
+    Future<Optional<Refusal>> sendToOne(Mail mail, String recipient, Duration timeout) {
         return readSettings()
                 .compose(settings -> attempt(message(mail, List.of(recipient)), settings))
-                .timeout(SINGLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .map(Optional.<Refusal>empty())
                 .otherwise(cause -> Optional.of(new Refusal(
                         recipient,

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,9 @@ public final class NotifyVerticle extends VerticleBase {
     private final FailedRuns failedRuns;
     private final InstantSource clock;
     private final Map<NotifySettings.Target, TargetNotifier> notifiers = new ConcurrentHashMap<>();
+    /** They outlast a change of other targets, because a mail channel may have waiting mails. */
+    private final Map<NotifySettings.Target, Channel> channels = new HashMap<>();
+
     private List<NotifySettings.Target> targets = List.of();
     private Instant faultyTargetRemovedAt = Instant.EPOCH;
     private Runnable unsubscribe = () -> {};
@@ -89,6 +93,12 @@ public final class NotifyVerticle extends VerticleBase {
         return removed ? Resolution.REMOVED : report.resolutions().apply(ended);
     }
 
+    private void closeChannelsExcept(List<NotifySettings.Target> kept) {
+        channels.forEach((target, channel) ->
+                channel.mail().filter(mail -> !kept.contains(target)).ifPresent(MailDelivery::close));
+        channels.keySet().retainAll(kept);
+    }
+
     private void reconcile(List<NotifySettings.Target> changed) {
         targets = changed;
         if (notifiers.entrySet().stream()
@@ -101,10 +111,16 @@ public final class NotifyVerticle extends VerticleBase {
                 .forEach(notifier ->
                         notifier.close().onFailure(cause -> LOG.debug("a target was not handed over", cause)));
         notifiers.clear();
+        closeChannelsExcept(changed);
         List<String> ids = new ArrayList<>();
         for (NotifySettings.Target target : changed.stream().distinct().toList()) {
-            Channel channel = Channel.to(
-                    target, vertx, () -> MessageText.of(configuration.current()), configuration.redactor()::redact);
+            Channel channel = channels.computeIfAbsent(
+                    target,
+                    added -> Channel.to(
+                            added,
+                            vertx,
+                            () -> MessageText.of(configuration.current()),
+                            configuration.redactor()::redact));
             notifiers.put(
                     target,
                     new TargetNotifier(
@@ -126,6 +142,7 @@ public final class NotifyVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         stopped = true;
+        closeChannelsExcept(List.of());
         unsubscribe.run();
         return Future.join(
                         notifiers.values().stream().map(TargetNotifier::close).toList())

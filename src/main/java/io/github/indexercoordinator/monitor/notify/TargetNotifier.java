@@ -57,7 +57,10 @@ final class TargetNotifier {
     private Instant failedAt = Instant.EPOCH;
     private Instant notBefore = Instant.EPOCH;
     private Future<Void> cycle = Future.succeededFuture();
+
     private volatile DeliveryFaults faults = DeliveryFaults.NONE;
+    /** Not passed on to the next sender, because the mails stay on this node. */
+    private volatile DeliveryFaults waitingMail = DeliveryFaults.NONE;
 
     /** @param details adds the details of failed runs to a message; never fails */
     TargetNotifier(
@@ -88,23 +91,23 @@ final class TargetNotifier {
         if (sender && !report.quorumLost()) {
             store.incidents().observe(report, wanted, now);
         }
+        channel.mail().ifPresent(this::retryIfDue);
         if (cycle.isComplete()) {
-            cycle = retryDeferredMail()
-                    .compose(retried -> sendNext(outage, remind))
+            cycle = sendNext(outage, remind)
                     .compose(sent -> report.quorumLost() ? Future.<Void>succeededFuture() : sendForFleet(remind))
                     .onFailure(cause -> LOG.debug("the notification state is unavailable", cause));
         }
     }
 
     /** Also after this node has passed on the sender's role, because no other node has these mails. */
-    private Future<Void> retryDeferredMail() {
-        return channel.mail()
-                .filter(MailDelivery::isRetryDue)
-                .map(mail -> mail.retry().<Void>map(rejected -> {
-                    faults = faults.retried(node, rejected, mail.deferred(), clock.instant());
-                    return null;
-                }))
-                .orElseGet(Future::succeededFuture);
+    private void retryIfDue(MailDelivery mail) {
+        if (mail.isRetryDue()) {
+            mail.retry().onSuccess(rejected -> noteWaitingMail(mail, rejected));
+        }
+    }
+
+    private void noteWaitingMail(MailDelivery mail, Optional<String> rejectedAtRetry) {
+        waitingMail = waitingMail.waiting(node, mail.deferred(), rejectedAtRetry, clock.instant());
     }
 
     /** The other side of a split has had its own sender, whose incidents this one must continue. */
@@ -237,7 +240,8 @@ final class TargetNotifier {
 
     private void onDelivered(Optional<String> rejected) {
         failures = 0;
-        faults = faults.delivered(node, rejected, channel.mail().flatMap(MailDelivery::deferred), clock.instant());
+        faults = faults.delivered(node, rejected, clock.instant());
+        channel.mail().ifPresent(mail -> noteWaitingMail(mail, Optional.empty()));
     }
 
     /** A target that asks for a delay would refuse the other nodes too, so the role is not offered then. */
@@ -254,7 +258,9 @@ final class TargetNotifier {
 
     /** What is wrong with the deliveries of any node to this target. Thread-safe. */
     List<Problem> problems() {
-        return faults.problems(channel.name(), clock.instant());
+        return Stream.of(faults, waitingMail)
+                .flatMap(some -> some.problems(channel.name(), clock.instant()).stream())
+                .toList();
     }
 
     /** Finishes the delivery in progress, then hands the target over to a different node. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.node.socket.Lifelines.Liveness;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
@@ -114,7 +115,10 @@ final class OrphanedHolds {
         if (client.visible()) {
             return Future.succeededFuture(client.process().isPresent() ? Liveness.ALIVE : Liveness.GONE);
         }
-        return vertx.executeBlocking(() -> lifelines.probe(client.lifeline())).otherwise(Liveness.UNKNOWN);
+        return Future.fromCompletionStage(
+                        FileAccess.to(lifelines.directory()).start(() -> lifelines.probe(client.lifeline())),
+                        vertx.getOrCreateContext())
+                .otherwise(Liveness.UNKNOWN);
     }
 
     private void release(Orphan orphan) {

@@ -353,7 +353,7 @@ final class TargetNotifierTest {
     @Test
     void furtherDeliveryFaultOfANodeIsSentToo() {
         List<Problem> mail = DeliveryFaults.NONE
-                .delivered("web1", Optional.of("the server rejected left"), Optional.empty(), now)
+                .delivered("web1", Optional.of("the server rejected left"), now)
                 .problems("mail", now);
         pass(600, DeliveryFaults.merge(mail).get(0));
         List<Problem> both = new ArrayList<>(mail);
