@@ -18,8 +18,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  */
 final class CommandSpelling {
     /** Precedes the corrected command in a warning. */
-    static final String CORRECTION = "; write command: ";
+    static final String CORRECTION = "; if that is not intended, write command: ";
 
+    private static final String MISSING_COMMA = "words without a comma between them form one argument";
     private static final String INTERPRETER = "(\\S*/)?(php[\\d.]*|python[\\d.]*|node|perl|ruby|(ba|da|z)?sh)";
     private static final String SCRIPT = "\\S*(\\.(php|sh|py|js|pl|rb|phar)|\\b(magento|artisan|console))";
     private static final String PLAIN_WORDS = "[^\\n&|;<>'\"$`]+";
@@ -31,7 +32,7 @@ final class CommandSpelling {
     private static final Pattern READS_PAST_LINE = Pattern.compile("(.*/)?(su|runuser|find)");
 
     private static final Pattern OPTION = Pattern.compile("--?[A-Za-z][\\w-]*");
-    private static final Pattern OPTION_WITH_VALUE = Pattern.compile("(?s)(.*\\s)?-\\S*=\\S+");
+    private static final Pattern OPTION_WITH_VALUE = Pattern.compile("(?s)(.*\\s)?-(\\S*=\\S+|[A-Za-z]\\d[\\d,]*)");
 
     /** A path with a space, such as {@code /opt/my app/run}, does not start like this. */
     private static final Pattern PROGRAM_WITH_ARGUMENTS =
@@ -40,7 +41,7 @@ final class CommandSpelling {
     private static final Pattern SEVERAL_ARGUMENTS =
             Pattern.compile("(" + SCRIPT + "|--?[A-Za-z][\\w-]*|\\S+(?=.* --?[A-Za-z])) " + PLAIN_WORDS);
     private static final Pattern TAKES_A_LINE =
-            Pattern.compile("-[a-z]*[cer]|--command|(.*/)?(ssh|su|runuser|echo|printf|logger)");
+            Pattern.compile("-[a-z]*[cemr]|--command|--message|(.*/)?(ssh|su|runuser|echo|printf|logger)");
 
     private static final Pattern USES_ARGUMENTS =
             Pattern.compile("\\$\\{?[1-9@*#]|\\b(shift|getopts)\\b|\\bfor \\w+;? do\\b");
@@ -48,12 +49,12 @@ final class CommandSpelling {
     private static final Pattern NAME_OF_SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh|--?|_");
 
     private static final Pattern CONTINUES = Pattern.compile(".*([&|;({]|\\b(do|then|else|in))");
-    private static final Pattern EXPECTS_A_PROGRAM =
-            Pattern.compile("(.*\\s)?(" + INTERPRETER + "|-[\\w-]*|nice|nohup|exec|env|sudo|time|xargs|timeout \\S+)");
+    private static final Pattern EXPECTS_A_PROGRAM = Pattern.compile(
+            "(.*\\s)?(" + INTERPRETER + "|-[\\w-]*|nice|nohup|exec|env|sudo|time|xargs|timeout \\S+|-n \\d+|cp|mv|rm)");
     private static final Pattern COMPLETE =
             Pattern.compile("(.*(&&|;)\\s*)?(cd|export|set|source|\\.|umask|sleep|echo) .+|#.*");
     private static final Pattern STARTS_A_COMMAND = Pattern.compile(
-            "(" + INTERPRETER + "|\\./\\S+|\\S*bin/[\\w.-]+"
+            "(" + INTERPRETER + "|\\./\\S+\\.(sh|php|py)|\\S*bin/[\\w.-]+"
                     + "|cd|export|echo|rm|cp|mv|mkdir|touch|curl|wget|tar|gzip|rsync|find|git|composer|npm|mysql(dump)?)( .*)?");
     private static final Pattern CONTINUATION = Pattern.compile("[-&|;<>)}].*|\\d>.*");
     private static final Pattern COMMENT = Pattern.compile("\\h+#.*");
@@ -94,6 +95,7 @@ final class CommandSpelling {
     private Optional<String> check(List<ScalarNode> items) {
         rejoinAtCommas(items);
         words.replaceAll(this::restoreYamlComment);
+        separateLineFromOption();
         OptionalInt line = ShellLine.indexIn(texts());
         if (line.isPresent()) {
             words.set(line.getAsInt(), escapeShellComment(separateFoldedLines(words.get(line.getAsInt()))));
@@ -145,12 +147,23 @@ final class CommandSpelling {
         return second.getStartMark().getIndex() == first.getEndMark().getIndex() + 1;
     }
 
+    private void separateLineFromOption() {
+        String[] parts = words.size() > 1 ? words.get(1).text().split(" +", 2) : new String[0];
+        if (parts.length == 2
+                && ShellLine.indexIn(List.of(words.get(0).text(), parts[0], parts[1]))
+                        .isPresent()) {
+            causes.add(MISSING_COMMA);
+            words.add(2, words.get(1).with(parts[1]));
+            words.set(1, words.get(1).with(parts[0]));
+        }
+    }
+
     /** An ordinary comment has a space after its {@code #}, and does not start inside quotes. */
     private Word restoreYamlComment(Word word) {
         String line = fileLine(word.node().getEndMark().getLine());
         int column = word.node().getEndMark().getColumn();
         if (!word.isUnquoted()
-                || !word.text().contains(" ")
+                || !(word.text().contains(" ") || word.text().startsWith("--"))
                 || line.length() > MAX_LENGTH
                 || column > line.codePointCount(0, line.length())) {
             return word;
@@ -248,12 +261,18 @@ final class CommandSpelling {
             causes.add("the shell runs only the first word after -c, and ignores the others");
             String rest = after.stream()
                     .skip(named ? 1 : 0)
-                    .map(word ->
-                            word.text().contains(" ") && !word.isUnquoted() ? '"' + word.text() + '"' : word.text())
+                    .map(CommandSpelling::inShellLine)
                     .collect(Collectors.joining(" "));
             after.clear();
             words.set(index, line.with(line.text() + " " + rest));
         }
+    }
+
+    /** A word in quotes stays one argument. An unquoted one was probably written as a part of the line. */
+    private static String inShellLine(Word word) {
+        return word.isUnquoted() || word.text().matches("[\\w./=+:,-]+")
+                ? word.text()
+                : '"' + word.text().replaceAll("[\"`\\\\]", "\\\\$0") + '"';
     }
 
     /** Quotes show that an argument's spaces are meant. */
@@ -266,10 +285,7 @@ final class CommandSpelling {
                     && !mayBeLine
                     && several.matches()
                     && !word.text().matches("(cd|source|export) .*")) {
-                causes.add(
-                        split.isEmpty()
-                                ? "the program's name includes the words after it"
-                                : "words without a comma between them form one argument");
+                causes.add(split.isEmpty() ? "the program's name includes the words after it" : MISSING_COMMA);
                 List.of(word.text().strip().split(" +", -1)).forEach(part -> split.add(word.with(part)));
             } else {
                 split.add(word);

@@ -107,7 +107,7 @@ public final class CronExpression {
         }
         String weekdays = fields[fields.length - 1];
         String named = QUARTZ_WEEKDAY
-                .matcher(weekdays)
+                .matcher(weekdays.replaceAll("(?<=^|,)([1-7])/", "$1-7/"))
                 .replaceAll(number -> QUARTZ_WEEKDAYS.get(Integer.parseInt(number.group()) - 1));
         fields[fields.length - 1] = named;
         return named.equals(weekdays) || named.matches("(.*[,-])?0+([,/-].*)?") // Quartz has no day 0.

@@ -43,8 +43,8 @@ enum CronField {
         if ((this == DAY || this == WEEKDAY) && QUARTZ_DAY.matcher(text).matches()) {
             throw invalid(
                     text,
-                    "uses Quartz's L, W or #, which are not supported; select all days that it can be,"
-                            + " such as 28-31, and test the date in the command");
+                    "uses Quartz's L, W or #, which are not supported; select all days that it can be," + " such as "
+                            + (this == DAY ? "28-31" : "every Friday") + ", and test the date in the command");
         }
         Matcher element = ELEMENT.matcher(text);
         if (!element.matches()) {

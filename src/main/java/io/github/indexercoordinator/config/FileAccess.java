@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  *
  * <p>While a thread is stuck, further accesses with the same name fail at once. They work again as soon as it returns.
  * If the mount was replaced, it never does, so a change of the mount table allows a new attempt. So does a delay that
- * doubles each time: a day of hanging costs about a dozen threads for each name, and there are at most 32 such attempts.
+ * doubles each time, unless 64 threads are stuck already. No name gets more than 32 such attempts.
  */
 public final class FileAccess {
     /** Leaves a busy file server time to respond. */
@@ -39,6 +39,7 @@ public final class FileAccess {
     private static final Map<String, List<Attempt>> PENDING = new HashMap<>();
 
     private static final int MAX_RETRIES = 32;
+    private static final int MANY_THREADS = 64;
 
     private final String name;
     private final Duration limit;
@@ -167,10 +168,11 @@ public final class FileAccess {
         long retries = pending.stream()
                 .filter(each -> each.startNanos() - pending.get(0).startNanos() >= 2 * limit.toNanos())
                 .count();
+        boolean delayIsOver = waited >= newest.startNanos() - pending.get(0).startNanos()
+                && PENDING.values().stream().mapToInt(List::size).sum() < MANY_THREADS;
         return retries < MAX_RETRIES
                 && waited >= 2 * limit.toNanos()
-                && (waited >= newest.startNanos() - pending.get(0).startNanos()
-                        || newest.mounts().get() != mountTable());
+                && (delayIsOver || newest.mounts().get() != mountTable());
     }
 
     /** The kernel answers this without asking any file system. */

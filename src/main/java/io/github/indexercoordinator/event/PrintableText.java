@@ -15,7 +15,7 @@ public final class PrintableText {
 
     /** Removes the color codes that commands write for a terminal. Other control sequences remain. */
     public static String withoutColors(String text) {
-        return COLOR_CODE.matcher(text).replaceAll("");
+        return text.indexOf('\u001b') < 0 ? text : COLOR_CODE.matcher(text).replaceAll("");
     }
 
     /** The whole text on one line. */

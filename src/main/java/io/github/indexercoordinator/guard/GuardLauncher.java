@@ -74,22 +74,34 @@ public final class GuardLauncher implements CommandLauncher {
     @Override
     public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output)
             throws CommandStartException {
-        return launch(command, new BackgroundStart(command, first), output);
+        check(command);
+        return startGuard(command, new BackgroundStart(command, first), output);
     }
 
     @Override
     public GuardedProcess launchInBackground(GuardedCommand command, GuardTerm first, Consumer<String> output) {
         BackgroundStart start = new BackgroundStart(command, first);
-        // A slow start gives up its turn, so that a hung mount does not hold up the jobs behind it.
-        turns.execute(() -> CompletableFuture.runAsync(() -> launchAndReport(command, start, output), threads)
-                .completeOnTimeout(null, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS)
-                .join());
+        threads.execute(() -> reportFailure(start, () -> {
+            check(command);
+            inTurn(() -> reportFailure(start, () -> start.started(startGuard(command, start, output))));
+        }));
         return start;
     }
 
-    private void launchAndReport(GuardedCommand command, BackgroundStart start, Consumer<String> output) {
+    /** A slow start gives up its turn, so that it does not hold up the jobs behind it. */
+    private void inTurn(Runnable start) {
+        turns.execute(() -> CompletableFuture.runAsync(start, threads)
+                .completeOnTimeout(null, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS)
+                .join());
+    }
+
+    private interface Step {
+        void run() throws CommandStartException;
+    }
+
+    private static void reportFailure(BackgroundStart start, Step step) {
         try {
-            start.started(launch(command, start, output));
+            step.run();
         } catch (CommandStartException notStarted) {
             start.failed(notStarted);
         } catch (RuntimeException | Error unexpected) {
@@ -108,12 +120,15 @@ public final class GuardLauncher implements CommandLauncher {
         }
     }
 
-    private GuardedRun launch(GuardedCommand command, BackgroundStart start, Consumer<String> output)
-            throws CommandStartException {
+    private static void check(GuardedCommand command) throws CommandStartException {
         checkEncoding(command.command() + " " + command.environment());
         if (command.directory().isPresent()) {
             checkFiles(command, command.directory().get());
         }
+    }
+
+    private GuardedRun startGuard(GuardedCommand command, BackgroundStart start, Consumer<String> output)
+            throws CommandStartException {
         Optional<Path> cgroup = cgroups.create(command.runId());
         String mark = mark();
         // A command that keeps our own standard streams leaves none to the guard.

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.ErrorLine;
+import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -399,7 +401,7 @@ final class Run implements Lease.Listener {
     private final class Output implements OutputLines.Receiver {
         @Override
         public void accept(String line) {
-            String masked = resources.mask().apply(line);
+            String masked = masked(line);
             keep(masked);
             plan.heard(line);
             if (resources.outputs().logged()) {
@@ -412,14 +414,27 @@ final class Run implements Lease.Listener {
 
         @Override
         public void unfinished(String line) {
-            resources
-                    .outputs()
-                    .setUnfinished(start.id(), () -> resources.mask().apply(line.substring(0, maskableLength(line))));
+            resources.outputs().setUnfinished(start.id(), () -> {
+                String text = PrintableText.withoutColors(line).replaceFirst("\\e[\\[0-9;:]*\\z", "");
+                return masked(text.substring(0, maskableLength(text)));
+            });
         }
 
         @Override
         public int maskableLength(String unfinished) {
             return resources.outputs().maskableLength(unfinished);
+        }
+
+        /** Readers remove color codes and apply carriage returns, which can join the pieces of a secret. */
+        private String masked(String line) {
+            String masked = resources.mask().apply(line);
+            return maskedIfRevealing(maskedIfRevealing(masked, PrintableText::withoutColors), ShortOutput::overwritten);
+        }
+
+        private String maskedIfRevealing(String line, UnaryOperator<String> display) {
+            String shown = display.apply(line);
+            String masked = shown.equals(line) ? line : resources.mask().apply(shown);
+            return masked.equals(shown) ? line : masked;
         }
     }
 

@@ -27,6 +27,10 @@ final class TypingMistakesTest {
             [sh, -c, 'bin/feed "$@"', --full]                ¦ [sh, -c, 'bin/feed "$@"', sh, --full]
             [sh, -c, 'notify --channel #ops']                ¦ [sh, -c, 'notify --channel \\#ops']
             [bin/feed, --stores, 1,2,3]                      ¦ [bin/feed, --stores, '1,2,3']
+            [sh, -c, rm, -rf, "/tmp/my cache"]               ¦ [sh, -c, 'rm -rf "/tmp/my cache"']
+            [sh, -c php feed.php]                            ¦ [sh, -c, 'php feed.php']
+            [cut, -f1,2, x.csv]                              ¦ [cut, '-f1,2', x.csv]
+            ⏎- notify⏎- --channel #ops                       ¦ [notify, --channel, '#ops']
             [php bin/feed.php]                               ¦ [php, bin/feed.php]
             [/usr/bin/php bin/feed.php]                      ¦ [/usr/bin/php, bin/feed.php]
             [php, bin/feed.php --full]                       ¦ [php, bin/feed.php, --full]
@@ -37,7 +41,7 @@ final class TypingMistakesTest {
             ⏎- sh⏎- -c⏎- echo "run # 1"                      ¦ [sh, -c, 'echo "run # 1"']
             """)
     void theWarningShowsACorrectedCommandThatCausesNone(String written, String corrected) {
-        assertThat(commandWarnings(written)).singleElement().asString().endsWith("; write command: " + corrected);
+        assertThat(commandWarnings(written)).singleElement().asString().endsWith(", write command: " + corrected);
         assertThat(commandWarnings(corrected)).isEmpty();
     }
 
@@ -75,6 +79,7 @@ final class TypingMistakesTest {
             a: { group: Catalog }, b: { group: catalog }     ¦ write group: catalog
             a: { group: [x, y.] }, b: { group: y }           ¦ write group: [x, y]
             a: { schedule: '30 8 ? * 2-6' }                  ¦ write schedule: "30 8 * * MON-FRI"
+            a: { schedule: '30 8 ? * 2/2' }                  ¦ write schedule: "30 8 * * MON-SAT/2"
             a: { expectSchedule: '0 8 ? * 1,7' }             ¦ write expectSchedule: "0 8 * * SUN,SAT"
             deployment: {}                                   ¦ also mutes the problems of deployments
             mysql: {}                                        ¦ also mutes the problems of the lock store mysql

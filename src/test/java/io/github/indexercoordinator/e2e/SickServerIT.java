@@ -61,7 +61,7 @@ final class SickServerIT extends InstalledFleetSite {
         Files.writeString(fleet.file("progress.sh"), """
                 printf 'Rebuilding with hunter2-'
                 until [ -e go ]; do sleep 0.1; done
-                printf 'secret'
+                printf '\\033[1msecret'
                 for i in $(seq 800); do printf '\\r%s of 800 products' "$i"; done
                 printf '\\r\\033[KError: the disk is full\\n'
                 exit 1
