@@ -246,4 +246,20 @@ final class ExecSlotTest {
         fleet.advanceSeconds(150);
         assertThat(shop.problems()).containsExactly("hung a");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCallThatCannotStartIsMissedUnlessAnotherServerRunsItsSlot(boolean healthyServerCalls) throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        SlotCall call = shop.slotCall();
+
+        assertThat(verdict(shop, new SlotCall(call.slotId(), call.calledAt(), "", /* canStart= */ false)))
+                .isEqualTo(Kind.WAITS);
+        if (healthyServerCalls) {
+            shop.attempt("a", call).exit(0);
+        }
+        fleet.advanceSeconds(120);
+
+        assertThat(shop.problems()).isEqualTo(healthyServerCalls ? List.of() : List.of("missed-run a"));
+    }
 }

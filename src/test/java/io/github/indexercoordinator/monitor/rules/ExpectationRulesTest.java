@@ -79,4 +79,13 @@ final class ExpectationRulesTest {
         assertThat(problem.isSilenced()).isEqualTo(silenced);
         assertThat(Problem.fromJson(problem.toJson())).contains(problem);
     }
+
+    @Test
+    void aJobThatOneNodeHasRenamedCanRunTwice() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("command: [bin/prices]");
+        Configuration renamed = Fleet.configuration("web3", "indexers: { prices: { command: [bin/prices] } }");
+        fleet.node("web3", Duration.ZERO, renamed, new JsonObject());
+
+        assertThat(fleet.report().problems().get(0).summary()).contains("can run twice, once under each name");
+    }
 }

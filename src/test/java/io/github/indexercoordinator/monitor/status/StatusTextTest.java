@@ -36,6 +36,16 @@ final class StatusTextTest {
         assertThat(lines.get(1)).contains("new", "none known").doesNotContain("\u001b", "\t");
     }
 
+    @Test
+    void aDeadNodeIsListedWithoutAProblem() {
+        List<String> lines = text(JsonObject.of(
+                "at", "2026-11-20T12:00:00Z",
+                "nodes", JsonArray.of(JsonObject.of("node", "web1")),
+                "gone", JsonObject.of("web3", "2026-11-20T11:00:00Z")));
+
+        assertThat(lines).last().asString().matches("web3 +- +gone since .+");
+    }
+
     private static List<String> text(JsonObject report) {
         return new StatusText(new StatusReport(report), Map.of(), /* coloured= */ false).lines();
     }

@@ -42,6 +42,13 @@ final class StoreChecksTest {
         assertEquals("correct the name in " + setting, finding.advice());
     }
 
+    @ParameterizedTest
+    @CsvSource({"redis,redis.tls.ca", "mysql,mysql.tls.ca"})
+    void anUntrustedCertificatePointsToTheCa(String store, String setting) {
+        Finding finding = StoreChecks.silence(store, new LinkFailure(Kind.FAULT, "TLS", "untrusted"), "any text");
+        assertTrue(finding.advice().contains(setting), finding.advice());
+    }
+
     @Test
     void theIndexerThatBearsTheLeastDecidesWhetherAFailoverMayTakeThatLong() {
         List<IndexerSettings> indexers = List.of(indexer("price", 60), indexer("stock", 30));

@@ -50,6 +50,13 @@ class ContentionRoutesTest {
     }
 
     @Test
+    void aJobThatAReloadHasAddedSinceTheHistoryWasReadIsLeftOut() throws IOException {
+        node.jobsWithHistory = List.of("stock");
+
+        assertEquals(1, get("").getJsonArray("indexers").size());
+    }
+
+    @Test
     void theParametersSayWhatIsWanted() throws IOException {
         assertEquals("2026-11-29T16:05:00.000Z", get("").getString("since"));
         assertEquals("2026-11-30T15:35:00.000Z", get("?since=30m").getString("since"));

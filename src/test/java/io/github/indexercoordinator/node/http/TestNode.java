@@ -63,6 +63,7 @@ final class TestNode implements Readiness {
     final StoreHealth health = new StoreHealth(() -> NOW, StoreHealth.Listener.NONE);
     volatile List<String> missing = List.of();
     volatile boolean stopping;
+    volatile List<String> jobsWithHistory = List.of("stock", "price");
     final RecentEvents recent = new RecentEvents(new EventJson("web1"), InstantSource.system());
     final RunOutputs outputs = new RunOutputs(() -> Duration.ZERO);
     final FleetHistory.Local memory = new FleetHistory.Local(
@@ -131,7 +132,7 @@ final class TestNode implements Readiness {
     }
 
     private Future<Contention> remembered(Instant since) {
-        return new ContentionReading(List.of("stock", "price"), FleetHistory.of(memory), () -> NOW).read(since);
+        return new ContentionReading(jobsWithHistory, FleetHistory.of(memory), () -> NOW).read(since);
     }
 
     private OverviewRoutes overview() {

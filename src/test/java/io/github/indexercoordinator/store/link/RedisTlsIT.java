@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.store.link;
 
+import java.net.ServerSocket;
+import java.net.InetAddress;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
@@ -137,5 +140,18 @@ class RedisTlsIT {
                 "localhost",
                 new TlsSettings(
                         ca, client.certificate().toString(), client.key().toString(), true)));
+    }
+
+    @Test
+    void aServerWithoutTlsIsNamedAsAPossibleCause() throws Exception {
+        // Like Redis, it waits for the end of what it takes for a command.
+        try (ServerSocket plain = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            RedisLink link = link(plain.getInetAddress().getHostAddress(), TlsSettings.STANDARD);
+            eventually("refused", () -> !refusals.isEmpty());
+
+            String message = String.valueOf(refusals.get(0).getMessage());
+            assertTrue(message.contains("write redis://"), message);
+            answer(link.close());
+        }
     }
 }
