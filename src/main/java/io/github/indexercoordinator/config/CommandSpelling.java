@@ -80,6 +80,11 @@ final class CommandSpelling {
 
     /** The warning for a command, if it needs one. It shows variables as they are written, and hides likely secrets. */
     static Optional<String> warning(Node command, List<String> fileLines) {
+        if (command instanceof ScalarNode line
+                && line.getValue().length() <= MAX_LENGTH
+                && CommandTypes.isShellLine(line.getValue())) {
+            return new CommandSpelling(fileLines).checkLine(line);
+        }
         if (!(command instanceof SequenceNode list)
                 || list.getValue().isEmpty()
                 || !list.getValue().stream().allMatch(ScalarNode.class::isInstance)) {
@@ -103,12 +108,21 @@ final class CommandSpelling {
         } else {
             splitAtSpaces();
         }
+        return describe("[", "]");
+    }
+
+    private Optional<String> checkLine(ScalarNode line) {
+        words.add(escapeShellComment(separateFoldedLines(restoreYamlComment(new Word(line.getValue(), line)))));
+        return describe("", "");
+    }
+
+    private Optional<String> describe(String open, String close) {
         if (causes.isEmpty()) {
             return Optional.empty();
         }
         String corrected = Redactor.writtenCommand(texts()).stream()
                 .map(CommandSpelling::quoted)
-                .collect(Collectors.joining(", ", "[", "]"));
+                .collect(Collectors.joining(", ", open, close));
         return Optional.of(causes.stream().distinct().collect(Collectors.joining(", and ")) + CORRECTION + corrected);
     }
 

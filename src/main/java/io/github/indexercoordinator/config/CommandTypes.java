@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 
 /** What a process is started with. */
 final class CommandTypes {
+    private static final Pattern PROGRAM = Pattern.compile("[\\p{L}\\w./{}+@:-]+");
     private static final Pattern VARIABLE_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
     private static final Pattern BARE_REFERENCE = Pattern.compile("\\$([A-Za-z_][A-Za-z0-9_]*)");
@@ -18,12 +19,22 @@ final class CommandTypes {
         return new ValueType<>(ValueType.Form.JSON_LIST, CommandTypes::command, String::valueOf);
     }
 
-    /** The same, or an empty list for a job without a command of its own. */
+    /** The same, a shell line, or an empty list for a job without a command of its own. */
     static ValueType<List<String>> jobCommand() {
-        return new ValueType<>(
-                ValueType.Form.JSON_LIST,
-                given -> given instanceof Given.Items list && list.items().isEmpty() ? List.of() : command(given),
-                String::valueOf);
+        return new ValueType<>(ValueType.Form.JSON_LIST, CommandTypes::jobCommand, String::valueOf);
+    }
+
+    private static List<String> jobCommand(Given given) throws UnfitException {
+        if (given instanceof Given.Scalar line && isShellLine(line.text())) {
+            Types.refuseNul(line.text());
+            return List.of("/bin/sh", "-c", line.text());
+        }
+        return given instanceof Given.Items list && list.items().isEmpty() ? List.of() : command(given);
+    }
+
+    /** A program's name alone runs without a shell. */
+    static boolean isShellLine(String text) {
+        return !text.isBlank() && !PROGRAM.matcher(text).matches();
     }
 
     /** Variables for a command: names and texts. The texts may be secret, so only the names are shown. */
@@ -35,7 +46,8 @@ final class CommandTypes {
     }
 
     private static List<String> command(Given given) throws UnfitException {
-        if (given instanceof Given.Scalar program && program.text().matches("[\\p{L}\\w./{}+@:-]+")) {
+        if (given instanceof Given.Scalar program
+                && PROGRAM.matcher(program.text()).matches()) {
             return List.of(program.text());
         }
         if (!(given instanceof Given.Items list)

@@ -19,6 +19,7 @@ final class Faults {
 
     private final Set<Fault> faults = new LinkedHashSet<>();
     private final Set<String> paths = new HashSet<>();
+    private final Set<String> underJobs = new HashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /** Notes a fault of the key with this path; an empty path: of the whole. Said once, however often a key is read. */
@@ -33,7 +34,17 @@ final class Faults {
 
     /** Notes a value that is allowed but probably a mistake. */
     void warn(Place place, String path, String text) {
-        warnings.add(escape(place + ": " + path + ": " + text));
+        warnings.add(escape(place + ": " + asWritten(path) + ": " + text));
+    }
+
+    /** Makes messages name this job's keys as the file does. */
+    void showUnderJobs(String job) {
+        underJobs.add(Schema.INDEXERS + "." + job);
+    }
+
+    private String asWritten(String path) {
+        boolean renamed = underJobs.contains(path) || underJobs.contains(path.replaceFirst("\\.[^.]*$", ""));
+        return renamed ? Schema.JOBS + path.substring(Schema.INDEXERS.length()) : path;
     }
 
     List<String> warnings() {
@@ -77,13 +88,13 @@ final class Faults {
     }
 
     /** Only quoted input is masked: a password such as "redis" must not destroy the message. */
-    private static String line(Fault fault, Redactor redactor, List<Substitution.Reference> references) {
+    private String line(Fault fault, Redactor redactor, List<Substitution.Reference> references) {
         boolean usesSecret = references.stream()
                 .anyMatch(reference -> reference.path().equals(fault.path())
                         && !reference.secrets().isEmpty());
         String text = QUOTED.matcher(usesSecret ? Redactor.withoutRejectedValue(fault.text()) : fault.text())
                 .replaceAll(quoted -> Matcher.quoteReplacement(redactor.redact(quoted.group())));
-        return escape(fault.place() + ": " + (fault.path().isEmpty() ? "" : fault.path() + ": ") + text);
+        return escape(fault.place() + ": " + (fault.path().isEmpty() ? "" : asWritten(fault.path()) + ": ") + text);
     }
 
     /** Names and values come from outside: none may break the line or colour the terminal. */

@@ -40,6 +40,11 @@ record JobWarnings(Values values, Substitution substitution, String node) {
                         path,
                         "${" + name + "} is replaced when the file is loaded, which hides the job's own variable;"
                                 + " write $${" + name + "} to leave it to the shell");
+            } else if (values.isShellLine(path)) {
+                values.warn(
+                        path,
+                        "${" + name + "} is replaced when the file is loaded, so the shell runs its value as code;"
+                                + " write \"$" + name + "\" to pass it as one argument");
             }
         }
         CommandWarnings.of(job.command(), job.policy()).forEach(warning -> values.warn(path, warning));

@@ -41,7 +41,7 @@ final class YamlSource {
         }
     }
 
-    /** Reads a file that may contain only {@code indexers} and {@code defaults}. */
+    /** Reads a file that may contain only jobs and {@code defaults}. */
     void readIncluded(String text) {
         included = true;
         read(text);
@@ -87,13 +87,15 @@ final class YamlSource {
         Integer first = lines.putIfAbsent(name, place.line());
         if (first != null && !name.endsWith("…")) {
             faults.add(place, join(path, name), "is given twice, first on line " + first);
+        } else if (path.isEmpty() && name.equalsIgnoreCase(Schema.JOBS)) {
+            section(entry.getValueNode(), Schema.INDEXERS, Schema.JOBS);
         } else if (included && path.isEmpty() && !name.equals(Schema.INDEXERS) && !name.equals(Schema.DEFAULTS)) {
             faults.add(
                     place,
                     name,
-                    "an included file may contain only indexers and defaults; put jobs under indexers, and other settings in the main file");
+                    "an included file may contain only jobs (or indexers) and defaults; put other settings in the main file");
         } else if (schemaPath.equals(Schema.INDEXERS)) {
-            indexer(name, place, entry.getValueNode());
+            indexer(name, path, place, entry.getValueNode());
         } else {
             known(join(schemaPath, name), join(path, name), place, entry.getValueNode(), name, schemaPath);
         }
@@ -111,13 +113,21 @@ final class YamlSource {
         return strayValue ? "…" : Redactor.excerpt(name);
     }
 
-    private void indexer(String id, Place place, Node node) {
+    /** @param section the section's name as it is written */
+    private void indexer(String id, String section, Place place, Node node) {
         String path = join(Schema.INDEXERS, id);
         if (!id.matches(Schema.INDEXER_ID)) {
-            faults.add(place, path, "a job name must be 1 to 64 letters, digits, '.', '_' or '-'");
+            faults.add(place, join(section, id), "a job name must be 1 to 64 letters, digits, '.', '_' or '-'");
             return;
         }
-        document.indexers().put(id, place);
+        Place first = document.indexers().putIfAbsent(id, place);
+        if (first != null) {
+            faults.add(place, join(section, id), "is also defined at " + first + "; rename or remove one of them");
+            return;
+        }
+        if (section.equals(Schema.JOBS)) {
+            faults.showUnderJobs(id);
+        }
         section(node, Schema.ANY_INDEXER, path);
     }
 
@@ -147,9 +157,7 @@ final class YamlSource {
                     : values(path).of(place, node);
             boolean resolved = checkReferences(key, path, place);
             // Commands and their variables are free text, so they are still valid with an unresolved reference.
-            if (resolved
-                    || given instanceof Given.Entries
-                    || (given instanceof Given.Items && form == ValueType.Form.JSON_LIST)) {
+            if (resolved || given instanceof Given.Entries || form == ValueType.Form.JSON_LIST) {
                 document.values().put(path, given);
             }
         } catch (UnfitException e) {

@@ -149,7 +149,7 @@ class ConfigurationFaultsTest {
                         "redis: { uris: ['redis://a/x'] }",
                         "1: redis.uris: entry 1 must end with the number of a database, such as /0"),
                 arguments(
-                        "defaults: { command: bin/magento cron:run }",
+                        "defaults: { command: ' ' }",
                         "1: defaults.command: must be a list of a program and its arguments, such as"
                                 + " [bin/magento, --version]; for a shell line, write [sh, -c, 'LINE']"),
                 arguments(

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code exec} from the connection to the exit code. Used on the command's event loop. */
@@ -126,9 +127,11 @@ public final class ExecSession implements Exec.Workload {
         pings = new PingVerticle(
                 new LiveConfiguration(configuration), servers.stores().operations());
         pingWarnings = configuration.warnings().stream()
-                .filter(warning ->
-                        warning.contains(" indexers." + order.target().primary() + ".ping: ")
-                                || warning.contains(" defaults.ping: "))
+                .filter(warning -> Stream.of(
+                                "indexers." + order.target().primary(),
+                                "jobs." + order.target().primary(),
+                                "defaults")
+                        .anyMatch(section -> warning.contains(" " + section + ".ping: ")))
                 .toList();
     }
 

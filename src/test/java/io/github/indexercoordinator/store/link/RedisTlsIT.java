@@ -1,14 +1,12 @@
 package io.github.indexercoordinator.store.link;
 
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.TlsSettings;
 import io.github.indexercoordinator.testing.Ports;
@@ -17,6 +15,8 @@ import io.github.indexercoordinator.testing.SelfSigned;
 import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

@@ -1,0 +1,79 @@
+package io.github.indexercoordinator.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A job written like a crontab line: under {@code jobs}, with a shell line as its command. */
+final class CrontabFormTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path folder;
+
+    @Test
+    void bothFormsGiveTheSameJobsAndHash() {
+        Configuration line = load().of("jobs:\n  feed:\n    command: php bin/feed.php >> var/feed.log");
+        Configuration list =
+                load().of("indexers: { feed: { command: [/bin/sh, -c, 'php bin/feed.php >> var/feed.log'] } }");
+
+        assertThat(line.indexers()).isEqualTo(list.indexers());
+        assertThat(line.hash()).isEqualTo(list.hash());
+        assertThat(line.warnings()).isEmpty();
+    }
+
+    @Test
+    void aProgramsNameAloneStillRunsWithoutAShell() {
+        Configuration configuration = load().of("jobs: { a: { command: '${BIN}/warm' } }", Map.of("BIN", "/opt/bin"));
+
+        assertThat(configuration.indexers().values())
+                .singleElement()
+                .returns(List.of("/opt/bin/warm"), IndexerSettings::command);
+        assertThat(configuration.warnings()).isEmpty();
+    }
+
+    @Test
+    void bothSectionsAndIncludedFilesShareTheirNames() {
+        load().write("more.yaml", "jobs: { c: {} }");
+
+        assertThat(load().of("include: more.yaml\njobs: { a: {} }\nindexers: { b: {} }")
+                        .indexers())
+                .containsOnlyKeys("a", "b", "c");
+        assertThat(load().faultsOf("indexers: { a: {} }\njobs: { a: {} }"))
+                .containsExactly("c.yaml:2: jobs.a: is also defined at c.yaml:1; rename or remove one of them");
+    }
+
+    @Test
+    void anErrorNamesTheSectionAsItIsWritten() {
+        assertThat(load().faultsOf("jobs: { a.b: { timeout: soon } }"))
+                .singleElement()
+                .asString()
+                .startsWith("c.yaml:1: jobs.a.b.timeout: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+            bin/feed ${STORE}             ¦ write "$STORE"
+            bin/feed &                    ¦ starts in the background
+            flock /tmp/a bin/feed         ¦ flock excludes only
+            bin/notify --channel #ops     ¦ write command: 'bin/notify --channel \\#ops'
+            >⏎cd /srv⏎bin/feed            ¦ write command: 'cd /srv && bin/feed'
+            """)
+    void theChecksForShellLinesApply(String line, String warning) {
+        String yaml = "jobs:\n  a:\n    command: " + line.replace("⏎", "\n      ") + "\n";
+
+        assertThat(load().of(yaml, Map.of("STORE", "de")).warnings())
+                .singleElement()
+                .asString()
+                .contains("jobs.a.command: ", warning);
+    }
+
+    private LoadedConfiguration load() {
+        return new LoadedConfiguration(folder);
+    }
+}
