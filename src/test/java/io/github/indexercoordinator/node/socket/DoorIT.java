@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node.socket;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,11 +61,10 @@ final class DoorIT extends DoorSite {
         assertEquals(0, second.exitCode());
         assertEquals(owner, probe.tell("get", KEY));
         String log = second.out() + second.err();
-        assertEquals(
-                List.of(),
-                log.lines()
-                        .filter(line -> line.contains("level=warn") && !line.contains("run as root"))
-                        .toList());
+        assertThat(log.lines().filter(line -> line.contains("level=warn") && !line.contains("run as root")))
+                .singleElement()
+                .asString()
+                .contains("web1 has restarted after a crash");
 
         node("web1", LONG);
         program.destroyForcibly();
