@@ -62,7 +62,7 @@ final class FifoChannel implements AutoCloseable {
         return property.equals("/tmp") && !variable.isEmpty() ? variable : property;
     }
 
-    private static Path temporaryDirectory() {
+    static Path temporaryDirectory() {
         return Path.of(new File(configuredDirectory()).isDirectory() ? configuredDirectory() : "/tmp");
     }
 

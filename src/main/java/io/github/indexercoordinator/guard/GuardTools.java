@@ -107,6 +107,11 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
                 .orElse(program);
     }
 
+    /** {@return where {@code exec} creates the FIFOs that connect it to its guard} */
+    public static Path temporaryDirectory() {
+        return FifoChannel.temporaryDirectory();
+    }
+
     private static CommandStartException missing(String what) {
         return new CommandStartException(
                 "cannot run commands on this host: install " + what + "; searched " + searchPath());
