@@ -60,7 +60,8 @@ final class TakeoverHerdIT {
         // Besides the looks, and the tries of those who came too late: what each tells of the message that made it
         // answer.
         // Lock and event scripts call TIME; the connections' routine health checks do not.
-        int looks = fleet.probe().calls("time") - 1 - WATCHERS;
+        // So does the periodic report on lost events, which is the only script here that also calls HGETALL.
+        int looks = fleet.probe().calls("time") - fleet.probe().calls("hgetall") - 1 - WATCHERS;
         assertTrue(looks >= 1 && looks <= 2 * WATCHERS, () -> looks + " looks of " + WATCHERS + " watchers");
         repeated.exit(0);
         JsonObject released = channels.await(2, "released", "price").get(1);
