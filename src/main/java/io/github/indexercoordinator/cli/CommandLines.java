@@ -12,7 +12,7 @@ import io.github.indexercoordinator.monitor.status.Terminal;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -57,14 +57,7 @@ public final class CommandLines {
                 .setParameterExceptionHandler(new UsageReport())
                 .setExecutionExceptionHandler(new FailureReport(root));
         exec.setEndOfOptionsDelimiter(NO_DELIMITER);
-        // They are the same for all, and listed once.
-        all.getSubcommands()
-                .values()
-                .forEach(command -> command.getCommandSpec()
-                        .usageMessage()
-                        .exitCodeListHeading("")
-                        .exitCodeList(Map.of())
-                        .footer("", "Exit codes: indexer-coordinator help"));
+        HelpText.addTo(all);
         return all;
     }
 
@@ -80,11 +73,35 @@ public final class CommandLines {
                 return result.state().exitCode;
             }
             PrintWriter err = command.getErr();
+            Optional<String> advice = failure instanceof UnmatchedArgumentException unmatched
+                    ? jobAdvice(command, unmatched.getUnmatched())
+                    : Optional.empty();
+            if (advice.isPresent()) {
+                err.println(Terminal.text(advice.get()));
+                return ExitCode.USAGE.value();
+            }
             err.println(Terminal.text(failure.getMessage()));
             if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
                 err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
             }
             return ExitCode.USAGE.value();
+        }
+
+        /** Names the command that a user of {@code run JOB} or {@code stop JOB} is looking for. */
+        private static Optional<String> jobAdvice(CommandLine command, List<String> unmatched) {
+            if (unmatched.isEmpty() || unmatched.get(0).startsWith("-")) {
+                return Optional.empty();
+            }
+            String first = unmatched.get(0);
+            if (command.getCommand() instanceof RunCommand) {
+                return Optional.of("run starts a node and takes no job name.\n"
+                        + "To run a job now: indexer-coordinator trigger " + first);
+            }
+            if (command.getParent() == null && first.equals("stop")) {
+                String job = unmatched.size() > 1 && !unmatched.get(1).startsWith("-") ? unmatched.get(1) : "JOB";
+                return Optional.of("There is no stop command.\nTo stop a job's run: indexer-coordinator cancel " + job);
+            }
+            return Optional.empty();
         }
     }
 

@@ -182,12 +182,10 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
     }
 
     private static TextTable.Cell grade(Grade grade) {
-        Style style =
-                switch (grade) {
-                    case OK -> Style.fg_green;
-                    case WARNING -> Style.fg_yellow;
-                    case PROBLEM, SILENT -> Style.fg_red;
-                };
-        return new TextTable.Cell(grade.label(), style);
+        return switch (grade) {
+            case OK -> new TextTable.Cell(grade.label(), Style.fg_green);
+            case WARNING -> new TextTable.Cell(grade.label(), Style.fg_yellow);
+            case PROBLEM, SILENT -> new TextTable.Cell("error", Style.fg_red);
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 final class CommandLinesTest {
     private static final HostParts UNUSED_HOST = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
@@ -77,6 +80,42 @@ final class CommandLinesTest {
     @ValueSource(strings = {"statuss", "Status"})
     void nearestCommandIsNamed(String typo) {
         assertTrue(runWith(nothingConfigured(), typo).err().contains("Did you mean: indexer-coordinator status"));
+    }
+
+    @Test
+    void helpListsEveryCommandInAGroup() {
+        CommandLine all = CommandLines.create(nothingConfigured(), configuration -> 0, UNUSED_HOST);
+        String help = Spoken.by(all, "--help").out();
+
+        assertThat(help).containsSubsequence("See what is happening:", "  status ", "Set up a server:", "Examples:");
+        assertThat(all.getSubcommands().keySet())
+                .allSatisfy(name -> assertThat(help).containsPattern("\n  " + name + "  "));
+    }
+
+    @Test
+    void examplesInTheHelpAreValidAndAppearUnderTheirCommand() {
+        List<String> examples = runWith(nothingConfigured(), "--help")
+                .out()
+                .lines()
+                .filter(line -> line.startsWith("  indexer-coordinator "))
+                .map(line -> line.substring("  indexer-coordinator ".length()))
+                .toList();
+
+        assertThat(examples).isNotEmpty().allSatisfy(example -> {
+            assertThat(runWith(nothingConfigured(), example).exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());
+            assertThat(runWith(nothingConfigured(), example.split(" ", -1)[0] + " --help")
+                            .out())
+                    .contains(example);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"run feed, trigger feed", "stop feed, cancel feed", "stop, cancel JOB"})
+    void runAndStopOfAJobSuggestTheRightCommand(String arguments, String suggestion) {
+        Spoken spoken = runWith(nothingConfigured(), arguments);
+
+        assertThat(spoken.exitCode()).isEqualTo(ExitCode.USAGE.value());
+        assertThat(spoken.err()).contains("indexer-coordinator " + suggestion);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class DoctorIT extends TwoStores {
         site.redis.kill();
         Spoken spoken = site.type("doctor");
         assertEquals(69, spoken.exitCode(), spoken.out());
-        assertTrue(spoken.out().matches("(?s).*\\nsilent +redis .*"), spoken.out());
+        assertTrue(spoken.out().matches("(?s).*\\nerror +redis .*"), spoken.out());
         assertTrue(spoken.out().contains("and grants leases"), spoken.out());
     }
 

@@ -117,7 +117,7 @@ final class DoctorRedisIT extends OneRedis {
     private void problem(String what, String advice) {
         Spoken spoken = site.type("doctor");
         assertEquals(78, spoken.exitCode(), spoken.out());
-        assertTrue(spoken.out().matches("(?s)(.*\n)?problem +redis .*"), spoken.out());
+        assertTrue(spoken.out().matches("(?s)(.*\n)?error +redis .*"), spoken.out());
         assertTrue(spoken.out().contains(what), spoken.out());
         assertTrue(spoken.out().contains(advice), spoken.out());
     }

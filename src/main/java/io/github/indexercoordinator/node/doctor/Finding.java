@@ -21,7 +21,7 @@ public record Finding(Grade grade, String subject, String what, String advice) {
         /** It does not respond, so nothing else is known of it. */
         SILENT;
 
-        /** As it is written: {@code ok}, {@code warning}, {@code problem}, {@code silent}. */
+        /** The name in JSON: {@code ok}, {@code warning}, {@code problem}, {@code silent}. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
