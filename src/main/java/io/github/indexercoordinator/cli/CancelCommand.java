@@ -31,7 +31,7 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Configuration configuration = root.configuration();
+        Configuration configuration = root.configurationForStores();
         String name = NamedIndexers.stoppable(job, configuration, root.host().clock());
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             Canceller.Result result = session.ask(servers -> {

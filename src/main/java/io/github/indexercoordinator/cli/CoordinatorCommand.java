@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.Purpose;
+import io.github.indexercoordinator.monitor.status.Terminal;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -76,16 +77,38 @@ final class CoordinatorCommand {
         if (verbose) {
             LogSetup.tellOfConnections();
         }
-        Configuration configuration = source.load(file, purpose);
+        return use(source.load(file, purpose), purpose);
+    }
+
+    /**
+     * Like {@link #configuration()}, but only warns about mistakes in included files. Jobs may then be missing, so this
+     * is for commands that run no job, and change only what the user has named.
+     */
+    Configuration configurationForStores() throws ConfigurationException {
+        try {
+            return configuration();
+        } catch (ConfigurationException invalid) {
+            Configuration remainder = invalid.remainder().orElseThrow(() -> invalid);
+            invalid.faults().forEach(this::warn);
+            warn("continuing despite an invalid included file; its jobs may be unknown to this command");
+            return use(remainder, Purpose.CLIENT);
+        }
+    }
+
+    private Configuration use(Configuration configuration, Purpose purpose) {
         read = configuration.file();
-        if (purpose == Purpose.CLIENT
-                && spec != null
-                && configuration.warnings().contains(Installation.NO_DATABASE)) {
+        if (purpose == Purpose.CLIENT && configuration.warnings().contains(Installation.NO_DATABASE)) {
             // The nodes may use MySQL. A pause or resume that misses that store can come undone later.
-            spec.commandLine().getErr().println("warning: " + Installation.NO_DATABASE);
-            spec.commandLine().getErr().flush();
+            warn(Installation.NO_DATABASE);
         }
         return configuration;
+    }
+
+    private void warn(String text) {
+        if (spec != null) {
+            spec.commandLine().getErr().println("warning: " + Terminal.text(text));
+            spec.commandLine().getErr().flush();
+        }
     }
 
     /** Where the configuration was read; empty until it is. */

@@ -86,7 +86,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         if (run != null && run.isBlank()) {
             throw misused("--run needs a run's id; the runs command lists them");
         }
-        Configuration configuration = root.configuration();
+        Configuration configuration = root.configurationForStores();
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
             return loop.await(() -> HistorySession.read(

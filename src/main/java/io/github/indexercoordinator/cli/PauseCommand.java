@@ -60,7 +60,7 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Configuration configuration = root.configuration();
+        Configuration configuration = all ? root.configuration() : root.configurationForStores();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
         Pause.Order order = order(configuration);
         change(

@@ -42,7 +42,7 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Configuration configuration = root.configuration();
+        Configuration configuration = all ? root.configuration() : root.configurationForStores();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
         PauseCommand.change(this, configuration, names, this::resume)
                 .forEach(change -> say(describe(change, configuration)));

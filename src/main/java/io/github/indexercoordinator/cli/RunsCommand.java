@@ -63,7 +63,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Configuration configuration = root.configuration();
+        Configuration configuration = root.configurationForStores();
         Optional<String> job = named.stream().findFirst();
         History.Query query =
                 new History.Query(job, Instant.now().minus(since), Limits.HISTORY_EVENTS, /* skips= */ false);

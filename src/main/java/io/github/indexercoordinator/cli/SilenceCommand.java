@@ -57,7 +57,7 @@ final class SilenceCommand extends Subcommand implements Callable<Integer> {
         if (clear == (length != null) || (clear && !reason.isEmpty())) {
             throw misused("use either --for DURATION [--reason TEXT], or --clear");
         }
-        Configuration configuration = root.configuration();
+        Configuration configuration = root.configurationForStores();
         Optional<Silences.Order> order = Optional.ofNullable(length).map(time -> order(time, configuration));
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             FleetSnapshot fleet =

@@ -1,12 +1,14 @@
 package io.github.indexercoordinator.config;
 
 import java.util.List;
+import java.util.Optional;
 
 /** The configuration is invalid. The message lists every fault, with its location and remedy. */
 public final class ConfigurationException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient List<String> faults;
+    private final transient Optional<Configuration> remainder;
 
     /**
      * Reports one or more faults.
@@ -14,12 +16,26 @@ public final class ConfigurationException extends Exception {
      * @param faults one line for each
      */
     public ConfigurationException(List<String> faults) {
+        this(faults, Optional.empty());
+    }
+
+    ConfigurationException(List<String> faults, Optional<Configuration> remainder) {
         super(String.join("\n", faults));
         this.faults = List.copyOf(faults);
+        this.remainder = remainder;
     }
 
     /** {@return one line for each fault, in the order of the file} */
     public List<String> faults() {
         return faults;
+    }
+
+    /**
+     * {@return what could be read, if only included files are invalid} Its lock stores are complete, because an included
+     * file cannot configure one. Jobs may be missing or have wrong settings, so it must not be used to run jobs or to
+     * select all of them.
+     */
+    public Optional<Configuration> remainder() {
+        return remainder;
     }
 }

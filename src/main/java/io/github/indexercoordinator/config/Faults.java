@@ -5,7 +5,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -64,11 +66,25 @@ final class Faults {
     void throwIfAny(Configuration partial) throws ConfigurationException {
         if (!isEmpty()) {
             Redactor redactor = new Redactor(partial, Map.of());
-            throw new ConfigurationException(faults.stream()
-                    .sorted(Comparator.comparing(Fault::place))
-                    .map(fault -> line(fault, redactor, partial.settings().references()))
-                    .toList());
+            throw new ConfigurationException(
+                    faults.stream()
+                            .sorted(Comparator.comparing(Fault::place))
+                            .map(fault ->
+                                    line(fault, redactor, partial.settings().references()))
+                            .toList(),
+                    areCausedByIncludes(partial) ? Optional.of(withMaskedWarnings(partial)) : Optional.empty());
         }
+    }
+
+    /** The main file's {@code after} may name a job that is missing only because its file is invalid. */
+    private boolean areCausedByIncludes(Configuration partial) {
+        List<String> included = partial.settings().sources().stream()
+                .skip(1)
+                .map(file -> file.path().toString())
+                .toList();
+        Predicate<Fault> isIncluded = fault -> included.contains(fault.place().name());
+        return faults.stream().anyMatch(isIncluded)
+                && faults.stream().allMatch(isIncluded.or(fault -> fault.path().endsWith("." + Schema.AFTER.name())));
     }
 
     /** A warning may show a corrected command, which can contain any of the configuration's secrets. */

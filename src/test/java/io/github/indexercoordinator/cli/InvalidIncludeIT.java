@@ -1,0 +1,46 @@
+package io.github.indexercoordinator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.cli.client.ExitCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which commands still work while an included file has a mistake. */
+final class InvalidIncludeIT {
+    private static final String INCLUDE = "include: [feed.yaml]";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jobs: { feed: { comand: x } }", "jobs: { feed: { ttl: soon } }", "jobs: { feed: ["})
+    void commandsOnNamedJobsWarnAndCommandsOnAllJobsRefuse(String mistake) throws Exception {
+        Files.writeString(directory.resolve("feed.yaml"), mistake);
+        try (OperationsSite site = new OperationsSite(directory, "price: { after: [feed] }", INCLUDE)) {
+            for (String command : List.of(
+                    "cancel price", "logs price", "runs", "pause price", "resume price", "silence price --for=1h")) {
+                Spoken spoken = site.type(command);
+                assertThat(spoken.exitCode()).as(command + ": " + spoken.err()).isZero();
+                assertThat(spoken.err()).as(command).containsPattern("warning: \\S*feed.yaml:");
+            }
+            for (String command : List.of(
+                    "exec --all -- true", "exec price -- true", "pause --all", "resume --all", "config check", "run")) {
+                assertThat(site.type(command).exitCode()).as(command).isEqualTo(ExitCode.CONFIGURATION.value());
+            }
+        }
+    }
+
+    @Test
+    void aMistakeInTheMainFileStillStopsEveryCommand() throws Exception {
+        Files.writeString(directory.resolve("feed.yaml"), "jobs: { feed: [");
+        try (OperationsSite site = new OperationsSite(directory, "price: {}", INCLUDE + "\nmysql: { url: x }")) {
+            assertThat(site.type("cancel price").exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());
+        }
+    }
+}
