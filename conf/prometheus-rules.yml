@@ -21,10 +21,10 @@ groups:
           description: "For causes and remedies: indexer-coordinator status"
 
       - alert: IndexerLockLost
-        # increase() misses a counter's first value, so the second line finds series that are new on any node.
+        # increase() misses an event before a node's first scrape, so the second line finds new series above 0.
         expr: >-
           sum by (indexer, cause) (increase(indexer_lock_lost_total[15m])) > 0
-          or sum by (indexer, cause) (indexer_lock_lost_total unless indexer_lock_lost_total offset 15m)
+          or sum by (indexer, cause) (indexer_lock_lost_total unless indexer_lock_lost_total offset 15m) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.indexer }} lost its lock during a run ({{ $labels.cause }})"
@@ -34,7 +34,7 @@ groups:
         # The job failed within the last hour, and has not succeeded for an hour.
         expr: >-
           (sum by (indexer) (increase(indexer_run_seconds_count{outcome=~"failed|timed-out"}[1h])) > 0
-          or sum by (indexer) (indexer_run_seconds_count{outcome=~"failed|timed-out"} unless indexer_run_seconds_count{outcome=~"failed|timed-out"} offset 1h))
+          or sum by (indexer) (indexer_run_seconds_count{outcome=~"failed|timed-out"} unless indexer_run_seconds_count{outcome=~"failed|timed-out"} offset 1h) > 0)
           unless max by (indexer) (indexer_last_success_timestamp_seconds) > time() - 3600
         labels: { severity: warning }
         annotations:
@@ -60,7 +60,7 @@ groups:
       - alert: IndexerGivenUp
         expr: >-
           sum by (indexer) (increase(indexer_lock_skipped_total{reason="given-up"}[1h])) > 0
-          or sum by (indexer) (indexer_lock_skipped_total{reason="given-up"} unless indexer_lock_skipped_total{reason="given-up"} offset 1h)
+          or sum by (indexer) (indexer_lock_skipped_total{reason="given-up"} unless indexer_lock_skipped_total{reason="given-up"} offset 1h) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.indexer }} was abandoned after its node died"

@@ -59,6 +59,26 @@ tests:
         eval_time: 155m
         exp_samples: [{ labels: '{}', value: 3 }]
   - interval: 1m
+    name: counters that appear at 0 fire nothing until their first increment
+    input_series:
+      - { series: 'indexer_lock_lost_total{cause="taken",indexer="price",instance="web1"}', values: '_x5 0x34 1x20' }
+      - { series: 'indexer_lock_skipped_total{reason="given-up",indexer="price",instance="web1"}', values: '_x5 0x34 1x20' }
+      - { series: 'indexer_run_seconds_count{outcome="failed",indexer="price",instance="web1"}', values: '_x5 0x34 1x20' }
+      - { series: 'indexer_run_seconds_count{outcome="succeeded",indexer="price",instance="web1"}', values: '_x5 0x55' }
+      - { series: 'indexer_run_seconds_sum{outcome="succeeded",indexer="price",instance="web1"}', values: '_x5 0x55' }
+      - { series: 'indexer_lock_held_seconds{indexer="price",instance="web1"}', values: '_x5 0+60x34 0x20' }
+      - { series: 'indexer_store_up{store="redis",instance="web1"}', values: '1x60' }
+    promql_expr_test:
+      - expr: count(ALERTS) or vector(0)
+        eval_time: 10m
+        exp_samples: [{ labels: '{}', value: 0 }]
+      - expr: count(ALERTS) or vector(0)
+        eval_time: 39m
+        exp_samples: [{ labels: '{}', value: 0 }]
+      - expr: count(ALERTS{alertname=~"IndexerLockLost|IndexerGivenUp|IndexerFailing",alertstate="firing"})
+        eval_time: 42m
+        exp_samples: [{ labels: '{}', value: 3 }]
+  - interval: 1m
     name: the death of the last node fires
     input_series:
       - { series: 'up{job="indexer-coordinator",instance="web1"}', values: '1x10 0x30' }

@@ -84,6 +84,7 @@ final class MetricsIT {
         }
         for (String file : List.of("conf/prometheus-rules.yml", "conf/grafana-dashboard.json")) {
             Set<String> unknown = names(Files.readString(Path.of(file)));
+            unknown.remove("indexer_backlog"); // needs a shop, so MagentoIT checks it
             unknown.removeIf(name -> scrape.contains("\n" + name + "{") || scrape.contains("\n" + name + " "));
             assertEquals(List.of(), List.copyOf(unknown), file);
         }
@@ -129,7 +130,10 @@ final class MetricsIT {
         eventually(
                 "the loss and the run are counted",
                 Duration.ofSeconds(30),
-                () -> Stream.of("indexer_lock_lost_total{", "outcome=\"lock-lost\"", "outcome=\"succeeded\"")
+                () -> Stream.of(
+                                "indexer_lock_lost_total{cause=\"taken\",indexer=\"price\"} 1",
+                                "indexer_run_seconds_count{indexer=\"price\",outcome=\"lock-lost\"} 1",
+                                "indexer_run_seconds_count{indexer=\"stock\",outcome=\"succeeded\"} 1")
                         .allMatch(scrape()::contains));
     }
 

@@ -1,16 +1,17 @@
 package io.github.indexercoordinator.project;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,14 +30,39 @@ class AlertRulesTest {
 
     @Test
     void theDashboardIsWhatGrafanaTakes() throws IOException {
-        JsonObject dashboard = new JsonObject(Files.readString(Path.of("conf/grafana-dashboard.json")));
-        JsonArray panels = dashboard.getJsonArray("panels");
         Set<Integer> ids = new HashSet<>();
-        for (int i = 0; i < panels.size(); i++) {
-            JsonObject panel = panels.getJsonObject(i);
+        for (JsonObject panel : panels()) {
             assertTrue(ids.add(panel.getInteger("id")), panel::encode);
             assertTrue(!panel.getJsonArray("targets").isEmpty(), panel::encode);
         }
+    }
+
+    @Test
+    void dashboardShowsProblemsAndBacklogOnceForTheFleet() throws IOException {
+        assertThat(panels())
+                .map(panel -> panel.getJsonArray("targets").getJsonObject(0).getString("expr"))
+                .anyMatch(query -> query.contains("max by (kind) (indexer_problems"))
+                .anyMatch(query -> query.contains("max by (indexer) (indexer_backlog"));
+    }
+
+    @Test
+    void dashboardPanelsDoNotOverlap() throws IOException {
+        Set<List<Integer>> cells = new HashSet<>();
+        for (JsonObject panel : panels()) {
+            JsonObject area = panel.getJsonObject("gridPos");
+            for (int x = 0; x < area.getInteger("w"); x++) {
+                for (int y = 0; y < area.getInteger("h"); y++) {
+                    assertThat(cells.add(List.of(area.getInteger("x") + x, area.getInteger("y") + y)))
+                            .as("%s has its area to itself", panel.getString("title"))
+                            .isTrue();
+                }
+            }
+        }
+    }
+
+    private static List<JsonObject> panels() throws IOException {
+        return new JsonObject(Files.readString(Path.of("conf/grafana-dashboard.json")))
+                .getJsonArray("panels").stream().map(JsonObject.class::cast).toList();
     }
 
     private static boolean installed(String program) {

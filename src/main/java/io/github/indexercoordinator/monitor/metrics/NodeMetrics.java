@@ -8,6 +8,10 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.micrometer.core.instrument.Counter;
@@ -17,13 +21,18 @@ import io.micrometer.core.instrument.Timer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Counts and times what this node tells of its indexers' runs. Labels are bounded: indexers are the configured ones, reasons, causes and
@@ -32,6 +41,12 @@ import java.util.function.Supplier;
 public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer {
     private static final String INDEXER = "indexer";
     private static final double NANOS = 1e9;
+    private static final List<RunOutcome> PUBLISHED_OUTCOMES = List.of(
+            RunOutcome.SUCCEEDED,
+            RunOutcome.FAILED,
+            RunOutcome.TIMED_OUT,
+            RunOutcome.LOCK_LOST,
+            RunOutcome.INTERRUPTED);
 
     private final MeterRegistry registry;
     private final LongSupplier nanos;
@@ -66,16 +81,47 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     public synchronized void setJobs(Map<String, Duration> intervals) {
         heartbeatIntervals = Map.copyOf(intervals);
         successes.setJobs(intervals.keySet());
-        intervals.forEach((job, interval) -> runs.computeIfAbsent(job, added -> new LastRun(job, interval)));
-        runs.keySet().forEach(this::dropIfRemoved);
+        intervals.forEach((job, interval) -> {
+            if (!runs.containsKey(job)) {
+                runs.put(job, new LastRun(job, interval));
+                registerAtZero(job);
+            }
+        });
+        dropRemoved(runs.keySet());
     }
 
-    private synchronized void dropIfRemoved(String job) {
-        LastRun run = runs.get(job);
-        if (run != null && !heartbeatIntervals.containsKey(job) && !run.holds()) {
-            runs.remove(job);
+    /**
+     * Prometheus's {@code increase()} misses the first event of a series that appears with the value 1. The remaining
+     * skip reasons are left out, because each series is multiplied by the number of jobs and nodes.
+     */
+    private void registerAtZero(String job) {
+        PUBLISHED_OUTCOMES.forEach(outcome -> runTimer(job, outcome));
+        for (RunInfo.Reason reason : RunInfo.Reason.values()) {
+            started(job, label(reason));
+        }
+        for (Lease.Loss cause : Lease.Loss.values()) {
+            lost(job, label(cause));
+        }
+        skipped(job, SkipReason.HELD);
+        skipped(job, SkipReason.UNAVAILABLE);
+    }
+
+    private static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Drops the meters of those jobs that are neither configured nor running, in one pass over the registry. */
+    private synchronized void dropRemoved(Set<String> jobs) {
+        Set<String> removed = jobs.stream()
+                .filter(job -> {
+                    LastRun run = runs.get(job);
+                    return run != null && !heartbeatIntervals.containsKey(job) && !run.holds();
+                })
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!removed.isEmpty()) {
+            runs.keySet().removeAll(removed);
             registry.getMeters().stream()
-                    .filter(meter -> job.equals(meter.getId().getTag(INDEXER)))
+                    .filter(meter -> removed.contains(meter.getId().getTag(INDEXER)))
                     .forEach(registry::remove);
         }
     }
@@ -141,44 +187,58 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
         event.indexer().map(runs::get).ifPresent(run -> run.hear(event));
         if (event instanceof LockWon won) {
-            count("indexer.lock.won", "Runs started", won.indexerId(), "reason", won.reason());
+            started(won.indexerId(), won.reason()).increment();
         } else if (event instanceof Skipped skipped) {
-            String reason = skipped.reason().label();
-            count("indexer.lock.skipped", "Triggers skipped on this node", skipped.indexerId(), "reason", reason);
+            skipped(skipped.indexerId(), skipped.reason()).increment();
         } else if (event instanceof LockLost lost) {
-            count("indexer.lock.lost", "Leases lost during a run", lost.indexerId(), "cause", lost.cause());
+            lost(lost.indexerId(), lost.cause()).increment();
         } else if (event instanceof Released released) {
             released(released);
-            dropIfRemoved(released.indexerId());
+            dropRemoved(Set.of(released.indexerId()));
         }
     }
 
     private void released(Released released) {
-        Timer.builder("indexer.run")
-                .description("Run duration")
-                .tag(INDEXER, released.indexerId())
-                .tag("outcome", released.outcome().label())
-                .register(registry)
-                .record(released.duration());
+        runTimer(released.indexerId(), released.outcome()).record(released.duration());
         released.detail()
-                .ifPresent(detail -> count(
-                        "indexer.run.failed",
-                        "Failed runs with a known cause",
-                        released.indexerId(),
-                        "detail",
-                        detail));
+                .ifPresent(detail -> counter(
+                                "indexer.run.failed",
+                                "Failed runs with a known cause",
+                                released.indexerId(),
+                                "detail",
+                                detail)
+                        .increment());
         if (released.succeeded()) {
             successes.succeeded(released.indexerId(), released.at());
         }
     }
 
-    private void count(String name, String description, String indexer, String tag, String value) {
-        Counter.builder(name)
+    private Timer runTimer(String job, RunOutcome outcome) {
+        return Timer.builder("indexer.run")
+                .description("Run duration")
+                .tag(INDEXER, job)
+                .tag("outcome", outcome.label())
+                .register(registry);
+    }
+
+    private Counter started(String job, String reason) {
+        return counter("indexer.lock.won", "Runs started", job, "reason", reason);
+    }
+
+    private Counter skipped(String job, SkipReason reason) {
+        return counter("indexer.lock.skipped", "Triggers skipped on this node", job, "reason", reason.label());
+    }
+
+    private Counter lost(String job, String cause) {
+        return counter("indexer.lock.lost", "Leases lost during a run", job, "cause", cause);
+    }
+
+    private Counter counter(String name, String description, String indexer, String tag, String value) {
+        return Counter.builder(name)
                 .description(description)
                 .tag(INDEXER, indexer)
                 .tag(tag, value)
-                .register(registry)
-                .increment();
+                .register(registry);
     }
 
     /** The last run of one indexer on this node: whether it holds its lock, and whether that is renewed in time. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.metrics;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
@@ -38,6 +40,41 @@ class NodeMetricsTest {
         shows("indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"price\"} 1.0");
         shows("indexer_run_seconds_count{indexer=\"price\",outcome=\"failed\"} 1");
         shows("indexer_run_seconds_sum{indexer=\"price\",outcome=\"failed\"} 1.2");
+    }
+
+    @Test
+    void countersStartAtZeroAlsoForAJobThatAReloadAdds() {
+        metrics.setJobs(Map.of("price", HEARTBEAT, "feed", HEARTBEAT));
+
+        for (String job : List.of("price", "feed")) {
+            assertThat(seriesOf(job))
+                    .contains(
+                            "indexer_lock_won_total{indexer=\"" + job + "\",reason=\"takeover\"} 0.0",
+                            "indexer_lock_skipped_total{indexer=\"" + job + "\",reason=\"unavailable\"} 0.0",
+                            "indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"" + job + "\"} 0.0",
+                            "indexer_run_seconds_count{indexer=\"" + job + "\",outcome=\"timed-out\"} 0",
+                            "indexer_run_seconds_count{indexer=\"" + job + "\",outcome=\"failed\"} 0");
+        }
+    }
+
+    @Test
+    void reloadKeepsTheCountsAndDropsTheSeriesOfARemovedJob() {
+        metrics.setJobs(Map.of("price", HEARTBEAT, "feed", HEARTBEAT));
+        tell(SampleEvents.lost());
+
+        metrics.setJobs(Map.of("price", HEARTBEAT));
+
+        shows("indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"price\"} 1.0");
+        assertThat(seriesOf("feed")).isEmpty();
+    }
+
+    @Test
+    void idleJobHasTheDocumentedNumberOfSeries() {
+        assertThat(seriesOf("price")).hasSize(28);
+    }
+
+    private Stream<String> seriesOf(String job) {
+        return registry.scrape().lines().filter(line -> line.contains("indexer=\"" + job + "\""));
     }
 
     @Test
