@@ -1,11 +1,13 @@
 # Adds indexer-coordinator to the image that holds your PHP application. After scripts/package:
-#   docker build -f conf/container/Dockerfile --build-arg BASE=your-shop -t shop-coordinator target/dist
-# The base image needs glibc, libstdc++, zlib, bash, coreutils and GNU grep. Debian-based PHP images have them all.
+#   docker build -f conf/container/Dockerfile --build-arg BASE=your-shop -t shop-coordinator:1 target/dist
+# The base image needs libstdc++, zlib, bash, coreutils, GNU grep, and the architecture and glibc version of the tarball
+# (see docs/installation.md). For Alpine or a different architecture, use jar.Dockerfile.
 ARG BASE=php:8.3-cli-bookworm
 FROM ${BASE}
 
 USER 0
-ADD indexer-coordinator-*-linux-*.tar.gz /opt/
+ARG TARGETARCH
+ADD indexer-coordinator-*-linux-${TARGETARCH:-*}.tar.gz /opt/
 RUN ln -s /opt/indexer-coordinator/bin/indexer-coordinator /usr/local/bin/ \
     && indexer-coordinator --build-class-archive
 

@@ -76,7 +76,8 @@ final class ConfigurationExamplesTest {
                 .extracting("data")
                 .map(data -> loader.of(String.valueOf(((Map<?, ?>) data).get("coordinator.yaml"))))
                 .singleElement()
-                .satisfies(loaded -> assertThat(loaded.indexers()).containsOnlyKeys("product_feed"));
+                .satisfies(loaded -> assertThat(loaded.indexers()).containsOnlyKeys("product_feed", "backup"))
+                .satisfies(loaded -> assertThat(loaded.warnings()).isEmpty());
     }
 
     private static Installation shop(Path root, boolean discover) {
