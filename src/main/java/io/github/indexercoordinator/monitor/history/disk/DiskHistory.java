@@ -267,6 +267,7 @@ public final class DiskHistory implements History {
                 Limits.OUTPUT_FILES);
         return (run.startedAt().isPresent() ? "" : expired + ", or ")
                 + displaced
+                + ", or the state directory was replaced, as in a container without a persistent volume"
                 + (recorded ? "" : ", or it was never stored there");
     }
 

@@ -283,6 +283,7 @@ final class DiskHistoryTest {
         nightly.forEach(run -> node.assertWhole(run, 5_000));
         node.assertMissing(verbose, "pushed it out");
         node.assertMissing(frequent, "pushed it out");
+        node.assertMissing(frequent, "or the state directory was replaced");
         assertThat(bytesOnDisk()).isLessThanOrEqualTo(1_000_000);
     }
 
