@@ -95,15 +95,18 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
      * skip reasons are left out, because each series is multiplied by the number of jobs and nodes.
      */
     private void registerAtZero(String job) {
-        PUBLISHED_OUTCOMES.forEach(outcome -> runTimer(job, outcome));
+        for (RunOutcome outcome : PUBLISHED_OUTCOMES) {
+            var unused = runTimer(job, outcome);
+        }
         for (RunInfo.Reason reason : RunInfo.Reason.values()) {
-            started(job, label(reason));
+            var unused = started(job, label(reason));
         }
         for (Lease.Loss cause : Lease.Loss.values()) {
-            lost(job, label(cause));
+            var unused = lost(job, label(cause));
         }
-        skipped(job, SkipReason.HELD);
-        skipped(job, SkipReason.UNAVAILABLE);
+        for (SkipReason reason : List.of(SkipReason.HELD, SkipReason.UNAVAILABLE)) {
+            var unused = skipped(job, reason);
+        }
     }
 
     private static String label(Enum<?> value) {
