@@ -401,13 +401,15 @@ public final class Exec implements Lease.Listener {
         RunOutcome byExitCode = own.succeeded() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
         RunOutcome ownOutcome = workload.hasResult() ? byExitCode : RunOutcome.INTERRUPTED;
         Optional<RunResult> exit = Optional.of(own).filter(code -> workload.hasResult());
-        release(leased, endOf(run, stopped ? RunOutcome.LOCK_LOST : ownOutcome), exit, worked)
-                .onSuccess(free -> {
-                    if (!leased.isResultStored()) {
-                        workload.resultNotStored();
-                    }
-                    result.tryComplete(new Result.Ended(ending.exitCode(), stopped));
-                });
+        LastRun over = !stopped && ownOutcome.equals(RunOutcome.FAILED)
+                ? run.execFailed(ending.exitCode(), wallClock.millis())
+                : endOf(run, stopped ? RunOutcome.LOCK_LOST : ownOutcome);
+        release(leased, over, exit, worked).onSuccess(free -> {
+            if (!leased.isResultStored()) {
+                workload.resultNotStored();
+            }
+            result.tryComplete(new Result.Ended(ending.exitCode(), stopped));
+        });
     }
 
     private LastRun endOf(LastRun run, RunOutcome outcome) {

@@ -25,12 +25,16 @@ public record Deployment(LockStatus lock) {
      *
      * @param at when it ended, or when it started if it died
      * @param outcome {@link RunOutcome#NONE} if it died without recording one
+     * @param reason the script's exit code in words; empty if it has none, or an older version has recorded it
+     * @param duration how long the script ran
      * @param superseded whether a later deployment has succeeded
      */
-    public record Failure(String node, Instant at, RunOutcome outcome, boolean superseded) {
+    public record Failure(
+            String node, Instant at, RunOutcome outcome, String reason, Duration duration, boolean superseded) {
         private JsonObject toJson() {
-            return JsonObject.of(
+            JsonObject json = JsonObject.of(
                     "node", node, "at", at.toEpochMilli(), "outcome", outcome.label(), "superseded", superseded);
+            return reason.isEmpty() ? json : json.put("reason", reason).put("durationMs", duration.toMillis());
         }
 
         private static Failure fromJson(JsonObject json) {
@@ -38,6 +42,8 @@ public record Deployment(LockStatus lock) {
                     json.getString("node", ""),
                     Instant.ofEpochMilli(json.getLong("at")),
                     RunOutcome.of(json.getString("outcome", "")),
+                    json.getString("reason", ""),
+                    Duration.ofMillis(json.getLong("durationMs", 0L)),
                     json.getBoolean("superseded"));
         }
     }
@@ -97,9 +103,14 @@ public record Deployment(LockStatus lock) {
             return earlierFailure(ledger);
         }
         Instant at = Instant.ofEpochMilli(Math.max(run.startedAtMillis(), run.endedAtMillis()));
-        return run.outcome().succeeded()
-                ? earlierFailure(ledger).map(old -> new Failure(old.node, old.at, old.outcome, /* superseded= */ true))
-                : Optional.of(new Failure(run.node(), at, run.outcome(), /* superseded= */ false));
+        if (run.outcome().succeeded()) {
+            return earlierFailure(ledger)
+                    .map(old -> new Failure(
+                            old.node, old.at, old.outcome, old.reason, old.duration, /* superseded= */ true));
+        }
+        String reason = run.outcome().equals(RunOutcome.FAILED) ? run.detail() : "";
+        Duration duration = Duration.ofMillis(reason.isEmpty() ? 0 : at.toEpochMilli() - run.startedAtMillis());
+        return Optional.of(new Failure(run.node(), at, run.outcome(), reason, duration, /* superseded= */ false));
     }
 
     private static Optional<Failure> earlierFailure(Ledger ledger) {

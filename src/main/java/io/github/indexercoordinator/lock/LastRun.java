@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,6 +75,16 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
     /** This {@code exec} with its end. It keeps {@code tries}, because it repeats no job run. */
     public LastRun execEnded(RunOutcome outcome, long atMillis) {
         return new LastRun(fence, ownerToken, tries, info.ended(outcome, "", atMillis, id()));
+    }
+
+    /** This {@code exec} with the exit code of its failed command. */
+    public LastRun execFailed(int exitCode, long atMillis) {
+        String reason = "exit code " + exitCode;
+        if (info.kind() == RunKind.DEPLOYMENT) {
+            return new LastRun(fence, ownerToken, tries, info.ended(RunOutcome.FAILED, reason, atMillis, id()));
+        }
+        LastRun ended = execEnded(RunOutcome.FAILED, atMillis);
+        return info.kind().countsAsResult() ? ended.withError(reason) : ended;
     }
 
     /** The end of an {@code exec} that was cancelled between its grant and the start of its command. */

@@ -68,12 +68,12 @@ final class TenDeploymentsIT extends InstalledFleetSite {
                 .filteredOn(line -> !line.startsWith("deploy"))
                 .containsExactlyInAnyOrderElementsOf(expectedRuns);
         assertThat(fleet.notifications(DEPLOYMENT_FAILED))
-                .map(line -> line.substring(DEPLOYMENT_FAILED.length()))
+                .map(line -> line.substring(DEPLOYMENT_FAILED.length()).replaceFirst(" after \\d.*", ""))
                 .containsExactly(
-                        "The deployment (exec --all) failed on web2",
+                        "The deployment (exec --all) failed on web2 with exit code 3",
                         "The deployment (exec --all) died on web1",
-                        "The deployment (exec --all) failed on web2",
-                        "The deployment (exec --all) failed on web2",
+                        "The deployment (exec --all) failed on web2 with exit code 3",
+                        "The deployment (exec --all) failed on web2 with exit code 3",
                         "The deployment (exec --all) died on web3");
         assertThat(fleet.notifications())
                 .filteredOn(line -> !line.contains(" exec-failed deployment: "))

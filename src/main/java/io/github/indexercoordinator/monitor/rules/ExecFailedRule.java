@@ -44,7 +44,8 @@ final class ExecFailedRule implements HealthRule {
         return Problem.critical(
                         kind(),
                         SUBJECT,
-                        "The deployment (exec --all) " + what + " on " + failure.node(),
+                        "The deployment (exec --all) " + what + " on " + failure.node()
+                                + FailingRule.execResult(failure.reason(), failure.duration()),
                         "Check the caller's log on " + failure.node()
                                 + " and deploy again. To stop jobs from running meanwhile: indexer-coordinator pause --all --keep-longer")
                 .withSince(failure.at())

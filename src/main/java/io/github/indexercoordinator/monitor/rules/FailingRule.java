@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
@@ -84,15 +85,31 @@ final class FailingRule implements HealthRule {
                         .isPresent()
                 && job.runs().failures().size() == 1;
         String times = count == 1 ? "" : " " + count + " times in a row, " + (oneNode ? "all" : "last");
-        String summary = job.name() + " failed" + times + " on " + failures.node() + cause(last);
+        String execResult = execResult(job, failures.node());
+        String summary = job.name() + " failed" + times + " on " + failures.node() + execResult + cause(last);
         return Problem.critical(kind(), job.name(), summary, remedy(job, failures.node(), failures.runId(), fleet))
                 .withSince(Instant.ofEpochMilli(failures.sinceMillis()))
                 .withOutput(
-                        failures.error().text().equals(last.detail())
+                        failures.error().text().equals(last.detail()) || !execResult.isEmpty()
                                 ? ""
                                 : failures.error().text())
                 .withRun(failures.runId())
                 .withFailures(count);
+    }
+
+    /** The exit code and duration of the job's last run, if that was a failed {@code exec} on this node. */
+    private static String execResult(JobStatus job, String node) {
+        RunStats runs = job.runs();
+        Duration duration = Duration.ofMillis(Math.max(0, runs.endedAtMillis() - runs.startedAtMillis()));
+        return runs.failureOn(node)
+                .filter(failure -> failure.byExec() && failure.at().toEpochMilli() == runs.endedAtMillis())
+                .map(failure -> execResult(failure.error(), duration))
+                .orElse("");
+    }
+
+    /** The end of a summary. Empty without a reason, which older versions do not record. */
+    static String execResult(String reason, Duration duration) {
+        return reason.startsWith("exit code ") ? " with " + reason + " after " + TimeText.of(duration) : "";
     }
 
     private static String cause(RunInfo last) {
