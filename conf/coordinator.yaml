@@ -17,7 +17,7 @@ maxRuns: 0
 # 0: report each node that dies instead, but none that was stopped cleanly.
 minNodes: 0
 
-# Files with more jobs, relative to this file, such as ["jobs.d/*.yaml"]. Each has "indexers", and may have "defaults".
+# Files with more jobs, relative to this file, such as ["jobs.d/*.yaml"]. Each has "jobs", and may have "defaults".
 include: []
 
 redis:
@@ -131,7 +131,7 @@ output:
 magento:
   # Magento's root directory. Its app/etc/env.php supplies the MySQL settings that are not set here.
   root: ""
-  # true: add Magento's indexers and their groups as jobs. Keys under "indexers" override them.
+  # true: add Magento's indexers and their groups as jobs. Keys under "jobs" override them.
   discover: false
   # true: a job named index_cron replaces Magento's "index" cron group. Remove that group from every crontab.
   indexCron: false
@@ -164,7 +164,8 @@ door:
   socket: ""
   # Permissions, as for chmod: 660 admits the node's user and the group, 666 every local user.
   mode: "660"
-  # The socket's group. The node's user must be a member. Empty: that user's primary group.
+  # The socket's group. The node's user must be a member. Empty: indexer-coordinator if this file
+  # belongs to that group, and otherwise the primary group of the node's user.
   group: ""
 
 log:
@@ -190,7 +191,7 @@ notify:
 
 # Every job inherits these. docs/configuration.md#job-keys describes each key.
 defaults:
-  # The program and its arguments. For shell syntax, write [sh, -c, 'LINE'].
+  # A shell line, or a list of the program and its arguments.
   command: [bin/magento, "indexer:reindex", "{indexer}"]
   directory: /var/www/html
   env: {}
@@ -219,7 +220,8 @@ defaults:
   whenBehind: 0
 
 # The jobs. These are the indexers of Magento Open Source; with magento.discover you can remove them.
-indexers:
+# "indexers" is another name for this section.
+jobs:
   # Jobs in one group never overlap. Reindexing one of these also runs others in the group.
   catalog_category_product: { group: catalog }
   catalog_product_attribute: {}

@@ -1,7 +1,7 @@
 # Use the same file on every server, and check it with: indexer-coordinator config check
 # All settings are listed in share/doc/indexer-coordinator/conf/coordinator.yaml (under /usr for the Debian package).
 
-# The lock store that all servers share. Do not use a database that Magento flushes.
+# The lock store that all servers share. Do not use a database that your application flushes.
 #redis:
 #  uris: ["redis://redis.example.com:6379/5"]
 
@@ -9,15 +9,14 @@
 door:
   socket: /run/indexer-coordinator/door
 
-# The number of servers, so that a missing one is reported.
-#minNodes: 3
-
-# The jobs.
-#indexers:
+#jobs:
 #  product_feed:
-#    command: [php, bin/export-feed.php]
+#    command: php bin/export-feed.php
 #    directory: /srv/shop
-#    schedule: "*/10 * * * *"
+#    schedule: "*/10 * * * *" # in UTC, unless you set scheduleZone
+#  # For the crontab line: indexer-coordinator exec -q --slot backup -- /usr/local/sbin/backup-database
+#  backup:
+#    command: []
 
 # Where problems are reported.
 #notify:

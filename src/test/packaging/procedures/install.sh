@@ -6,7 +6,7 @@ install_package web1
 prints inactive exits 3 unit web1 is-active
 on web1 find /etc/systemd -name 'indexer-coordinator*'
 on web1 systemd-analyze verify indexer-coordinator.service
-prints '640 root www-data' on web1 stat -c '%a %U %G' "$CONFIGURATION"
+prints '640 root indexer-coordinator' on web1 stat -c '%a %U %G' "$CONFIGURATION"
 on web1 test -s /usr/lib/indexer-coordinator/lib/indexer-coordinator.jsa
 on web1 zgrep -q trigger /usr/share/man/man1/indexer-coordinator.1.gz
 prints 'complete .*' on web1 bash -c \

@@ -115,16 +115,17 @@ start_node() {
     blocks yaml "^# $CONFIGURATION"
   } >"$WORK/$1$CONFIGURATION"
   follow "$1" 'Prepare the configuration'
+  unit "$1" start
   follow "$1" 'root and other users'
-  exits 1 on "$1" sudo -u reports test -r "$CONFIGURATION"
+  exits 1 on "$1" sudo -u reports test -w "$CONFIGURATION"
 }
 
 # usage: migrate SERVER TIME
 migrate() {
   {
     blocks yaml "^# $jobs_file"
-    echo indexers:
-    blocks yaml ^indexers: | sed -E "/^indexers:/d; s/([sS]chedule): \"[^\"]*\"/\\1: \"$(schedule_at "$2")\"/"
+    echo jobs:
+    blocks yaml ^jobs: | sed -E "/^jobs:/d; s/([sS]chedule): \"[^\"]*\"/\\1: \"$(schedule_at "$2")\"/"
   } >"$WORK/$1$jobs_file"
   blocks ini app-worker.service >"$WORK/$1/etc/systemd/system/app-worker.service"
   install_crontabs "$1" After "$2"
@@ -143,7 +144,6 @@ crontab -u reports -r
 systemctl disable --quiet --now app-worker
 systemctl stop indexer-coordinator
 userdel reports
-groupdel coordinator
 rm -r /etc/cron.d/{sessions,backup} /etc/systemd/system/app-worker.service /etc/indexer-coordinator/jobs.d
 rm -r /home/reports /var/www/outbox /srv/{app,shop,exports} /usr/local/sbin/{clean-sessions,backup-database}
 SCRIPT

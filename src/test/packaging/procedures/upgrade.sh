@@ -10,6 +10,10 @@ coordinator web1 trigger -q --wait long &
 waiting=$!
 eventually prints web1 cat long
 pid=$(node_pid web1)
+permissions() {
+  on web1 stat -c '%a %U %G' "$CONFIGURATION" /run/indexer-coordinator/door
+}
+prints '640 root www-data\n660 www-data www-data' permissions
 
 mentions 'was not restarted' on web1 sh -c \
   'NEEDRESTART_MODE=a apt-get install --option Dpkg::Options::=--force-confold /dist/*.deb'
@@ -25,6 +29,11 @@ wait "$waiting"
 prints web1 cat long
 
 unit web1 restart
+prints '640 root www-data\n660 www-data www-data' permissions
 mentions succeeded coordinator web1 runs long
 prints 'OK.*' coordinator web1 status --check
+
+# The manual's steps opt in to the operators' group.
+on web1 bash -ec "$(grep -B1 -A1 -h '^sudo chgrp' "$PROJECT/docs/upgrading.md")"
+prints '640 root indexer-coordinator\n660 www-data indexer-coordinator' permissions
 each_server journal --priority=warning

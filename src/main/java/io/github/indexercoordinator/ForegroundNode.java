@@ -9,6 +9,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.config.OperatorGroup;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.StateFolder;
 import io.github.indexercoordinator.config.ThisUser;
@@ -19,6 +20,7 @@ import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.node.NodeVertx;
 import io.github.indexercoordinator.node.Reloader;
+import io.github.indexercoordinator.node.http.OperatorToken;
 import io.github.indexercoordinator.node.http.TokenFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -103,7 +105,7 @@ final class ForegroundNode implements NodeRunner {
     private void runWith(Configuration configuration) throws Exception {
         configuration.warnings().forEach(LOG::warn);
         if (configuration.indexers().isEmpty()) {
-            LOG.warn("no jobs are configured; add them under indexers and reload");
+            LOG.warn("no jobs are configured; add them under jobs and reload");
         }
         ThisUser.rootWarning().ifPresent(LOG::warn);
         if (!handledSignals.contains("HUP")) {
@@ -111,6 +113,11 @@ final class ForegroundNode implements NodeRunner {
                     "SIGHUP is ignored, so the configuration cannot be reloaded; start the node without nohup or -Xrs");
         }
         Secret token = token(configuration);
+        try {
+            OperatorToken.publish(configuration, token);
+        } catch (IOException e) {
+            LOG.warn("cannot share the HTTP token with the group {}: {}", OperatorGroup.NAME, e.toString());
+        }
         HostResources host = hosts.call();
         Vertx vertx = NodeVertx.start(host.metrics());
         working = vertx;

@@ -1,10 +1,11 @@
 package io.github.indexercoordinator.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.indexercoordinator.cli.log.LogSetup;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
-import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.monitor.status.Terminal;
 import java.nio.file.Path;
@@ -95,11 +96,16 @@ final class CoordinatorCommand {
         }
     }
 
-    private Configuration use(Configuration configuration, Purpose purpose) {
+    private Configuration use(Configuration configuration, Purpose purpose) throws ConfigurationException {
         read = configuration.file();
-        if (purpose == Purpose.CLIENT && configuration.warnings().contains(Installation.NO_DATABASE)) {
-            // The nodes may use MySQL. A pause or resume that misses that store can come undone later.
-            warn(Installation.NO_DATABASE);
+        if (purpose == Purpose.CLIENT || purpose == Purpose.TRIGGER) {
+            MagentoAccess.requireAllJobs(configuration);
+        }
+        if (purpose == Purpose.CLIENT) {
+            MagentoAccess.requireAllStores(configuration);
+            boolean quiet = requireNonNull(spec).commandLine().getParseResult().subcommands().stream()
+                    .anyMatch(call -> call.hasMatchedOption('q'));
+            MagentoAccess.warnings(configuration, quiet).forEach(this::warn);
         }
         return configuration;
     }

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.log.LogSetup;
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.guard.CommandLauncher;
@@ -21,11 +22,14 @@ import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -68,13 +72,26 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
     private List<Finding> commands(Configuration configuration) {
         Map<String, String> environment = root.host().environment();
         Redactor redactor = new Redactor(configuration, environment);
+        String caller = System.getProperty("user.name", "?");
+        String nodeUser = socketOwner(configuration).orElse(caller);
         CommandChecks checks =
-                new CommandChecks(environment.getOrDefault("PATH", ""), System.getProperty("user.name", "?"));
+                new CommandChecks(environment.getOrDefault("PATH", ""), nodeUser, nodeUser.equals(caller));
         return checks.of(configuration).stream()
                 .map(found -> found.grade() == Grade.PROBLEM
                         ? Finding.problem(found.subject(), redactor.redact(found.what()), found.advice())
                         : found)
                 .toList();
+    }
+
+    private static Optional<String> socketOwner(Configuration configuration) {
+        return configuration.door().map(door -> Path.of(door.socket())).flatMap(socket -> {
+            try {
+                return Optional.of(
+                        FileAccess.to(socket).call(() -> Files.getOwner(socket)).getName());
+            } catch (IOException noNode) {
+                return Optional.empty();
+            }
+        });
     }
 
     private static List<Finding> configuration(Configuration configuration) {
@@ -86,7 +103,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                         + (configuration.indexers().size() == 1 ? " job" : " jobs") + ", hash "
                         + configuration.hash()));
         if (configuration.indexers().isEmpty()) {
-            findings.add(Finding.warning("configuration", "no jobs are configured", "add them under indexers"));
+            findings.add(Finding.warning("configuration", "no jobs are configured", "add them under jobs"));
         }
         configuration.warnings().forEach(warning -> findings.add(Finding.warning("configuration", warning, "")));
         findings.addAll(PermissionChecks.of(configuration));

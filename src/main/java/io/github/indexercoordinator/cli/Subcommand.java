@@ -36,7 +36,7 @@ abstract class Subcommand implements CommandOutput {
 
     /** The node to ask over HTTP: the one that {@code --node} names, or the usual one. */
     final NodeTarget target(@Nullable String named, Configuration configuration) throws CommandFailure {
-        return NodeTarget.of(Optional.ofNullable(named), root.host().environment(), configuration.http());
+        return NodeTarget.of(Optional.ofNullable(named), root.host().environment(), configuration);
     }
 
     @Override

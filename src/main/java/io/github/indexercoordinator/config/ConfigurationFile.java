@@ -8,6 +8,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -20,12 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 record ConfigurationFile(Path path, String text) {
     static final Path RELATIVE = Path.of("conf", "coordinator.yaml");
-
-    /** The launcher starts a JVM, which needs the file, for every form that its socket client does not parse. */
-    private static final String SOCKET_FORMS = "; alternatively, members of door.group can use exactly these forms,"
-            + " with durations in whole s, m, h or d, and without -c or COORDINATOR_* variables:"
-            + " \"exec [-q] --slot[=10m] [--wait=1h30m] JOB -- COMMAND\", \"trigger -q [--slot[=10m]] JOB...\" and"
-            + " \"status [JOB...]\"";
 
     /**
      * The file named by the user, else by the environment, else the first that exists among the usual places. The working directory is none
@@ -43,9 +38,7 @@ record ConfigurationFile(Path path, String text) {
 
     /** A pipe has no time limit, because its writer may be waiting for a passphrase. */
     private static ConfigurationFile readMain(Path path) throws ConfigurationException {
-        return withinLimit(path, () -> Files.isRegularFile(path))
-                ? withinLimit(path, () -> read(path, SOCKET_FORMS))
-                : read(path, SOCKET_FORMS);
+        return withinLimit(path, () -> Files.isRegularFile(path)) ? withinLimit(path, () -> read(path)) : read(path);
     }
 
     /** Fails the whole load if the path does not respond. */
@@ -62,7 +55,7 @@ record ConfigurationFile(Path path, String text) {
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw fault(path + ": is not a regular file; change include so that it matches only files");
         }
-        return read(path, "");
+        return read(path);
     }
 
     /** The directory at which relative paths start. */
@@ -95,7 +88,7 @@ record ConfigurationFile(Path path, String text) {
                 + places.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
 
-    private static ConfigurationFile read(Path path, String adviceIfDenied) throws ConfigurationException {
+    private static ConfigurationFile read(Path path) throws ConfigurationException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(Limits.CONFIGURATION_BYTES + 1);
             if (bytes.length > Limits.CONFIGURATION_BYTES) {
@@ -103,7 +96,7 @@ record ConfigurationFile(Path path, String text) {
             }
             return new ConfigurationFile(path, decode(path, bytes));
         } catch (AccessDeniedException e) {
-            throw fault(path + ": cannot be read by this user" + whoCan(path) + adviceIfDenied);
+            throw fault(path + ": cannot be read by this user" + whoCan(path));
         } catch (IOException e) {
             throw fault(path + ": " + FileContent.reason(path));
         }
@@ -121,15 +114,20 @@ record ConfigurationFile(Path path, String text) {
         }
     }
 
-    /** What to type instead. A file of root's is usually there for the group. */
+    /** Names the group that can read the file, or the closest directory that is visible, or else its owner. */
     private static String whoCan(Path path) {
         try {
             PosixFileAttributes file = Files.readAttributes(path, PosixFileAttributes.class);
-            String owner = file.owner().getName();
-            return "; run this as its owner or group, such as: sudo -u "
-                    + (owner.equals("root") ? file.group().getName() : owner) + " indexer-coordinator ...";
-        } catch (IOException e) {
-            return "";
+            String group = file.group().getName();
+            if (!file.permissions().contains(PosixFilePermission.GROUP_READ) || group.equals("root")) {
+                return "; run this command as " + file.owner().getName();
+            }
+            return group.equals(OperatorGroup.NAME)
+                    ? "; add this user to the group " + group + ", and log in again"
+                    : "; run this command as a member of the group " + group;
+        } catch (IOException hidden) {
+            Path parent = path.getParent();
+            return parent == null ? "" : whoCan(parent);
         }
     }
 

@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /** What stands now in a small file that the configuration names: passwords and certificates are exchanged while a node runs. */
 public final class FileContent {
@@ -37,7 +39,17 @@ public final class FileContent {
         if (Files.isDirectory(file)) {
             return "is a directory, not a file";
         }
-        return Files.exists(file) ? "cannot be read by this user" : "does not exist";
+        return Files.exists(file) || isDenied(file) ? "cannot be read by this user" : "does not exist";
+    }
+
+    /** Whether a directory above the file is closed to this user, who then cannot tell if the file exists. */
+    public static boolean isDenied(Path file) {
+        try {
+            Files.readAttributes(file, BasicFileAttributes.class);
+            return false;
+        } catch (IOException failure) {
+            return failure instanceof AccessDeniedException;
+        }
     }
 
     /** The whole file. Blocks for at most {@link FileAccess#LIMIT}. */

@@ -35,6 +35,16 @@ public record Installation(
                     + " Run as the node's user with the environment variables that env.php reads,"
                     + " or set mysql.uri (\"\" for no database)";
 
+    /** Starts each warning that says that this user sees fewer indexers than the installation may have. */
+    public static final String UNREADABLE = "magento.discover: this user cannot read ";
+
+    /** Starts the warning that says that this user could not run Magento. */
+    public static final String NOT_LISTED = "magento.discover: cannot list Magento's indexers";
+
+    /** The warning for an {@code env.php} that has no database for this user, but may have one for the node's user. */
+    public static final String COMPUTED_DATABASE =
+            "app/etc/env.php computes its database settings, and they are incomplete for this user";
+
     /**
      * An installation whose views have the names of their indexers.
      *

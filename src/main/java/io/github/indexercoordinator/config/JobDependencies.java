@@ -95,7 +95,7 @@ record JobDependencies(Values values, Map<String, IndexerSettings> jobs, IndexSo
     private void reportUnknown(String job, String name) {
         String hint = NearestKey.nearest(name, jobs.keySet().stream())
                 .map(nearest -> "did you mean " + nearest + "?")
-                .orElse("define it under indexers");
+                .orElse("define it under jobs");
         values.fault(values.origin(job, Schema.AFTER), "unknown job " + Types.quote(name) + "; " + hint);
     }
 

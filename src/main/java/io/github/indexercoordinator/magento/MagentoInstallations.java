@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.FileAccess;
+import io.github.indexercoordinator.config.FileContent;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Installations;
@@ -15,6 +16,7 @@ import io.github.indexercoordinator.magento.install.IndexerSearch;
 import io.github.indexercoordinator.magento.install.PhpArray;
 import io.github.indexercoordinator.magento.install.PhpFiles;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +32,9 @@ import java.util.Set;
 public final class MagentoInstallations implements Installations {
     /** Exceeds the sum of the time limits of the PHP processes that one reading starts. */
     private static final Duration READ_LIMIT = Duration.ofMinutes(2);
+
+    private static final String ACCESS_ADVICE =
+            "give this user the same access to Magento's files as a deployment user";
 
     private final Map<String, String> environment;
     private final String php;
@@ -110,6 +115,9 @@ public final class MagentoInstallations implements Installations {
             warnings.add("app/etc/env.php has TLS options for the database, which are not imported;"
                     + " set mysql.uri to a mysqls:// address and configure mysql.tls");
         }
+        if (database.isEmpty() && isComputed(file, files)) {
+            warnings.add(Installation.COMPUTED_DATABASE);
+        }
         Indexers indexers = indexers(root, discover, files, warnings);
         return new Installation(
                 file,
@@ -124,6 +132,15 @@ public final class MagentoInstallations implements Installations {
                 warnings.stream().distinct().toList());
     }
 
+    /** Whether the database settings can differ between users, because they come from variables or other files. */
+    private static boolean isComputed(Path file, PhpFiles files) {
+        try {
+            return EnvPhp.computesDatabase(files.plain(file));
+        } catch (IOException unreadable) {
+            return true;
+        }
+    }
+
     /** Whoever writes env.php chooses which variables are sent to the server that he names as the database. */
     private static Map<String, String> magentos(Map<String, String> environment) {
         Map<String, String> magentos = new HashMap<>(environment);
@@ -132,12 +149,11 @@ public final class MagentoInstallations implements Installations {
     }
 
     private PhpArray settings(Path file, PhpFiles files) throws InstallationException {
-        if (!Files.isRegularFile(file)) {
+        if (!Files.isRegularFile(file) && !FileContent.isDenied(file)) {
             throw new InstallationException(file + " does not exist; specify the directory that contains bin/magento");
         }
         if (!Files.isReadable(file)) {
-            throw new InstallationException(
-                    file + " cannot be read by this user; run as the user that owns Magento's files");
+            throw new InstallationException(file + " cannot be read by this user; " + ACCESS_ADVICE);
         }
         try {
             return checked(file, files.worked(file));
@@ -165,11 +181,14 @@ public final class MagentoInstallations implements Installations {
             return new Indexers(
                     discover ? found(root, declared, warnings) : Map.of(), reindexes(declared), declared.views());
         } catch (IOException e) {
+            String fault = e instanceof AccessDeniedException denied
+                    ? denied.getFile() + " cannot be read by this user"
+                    : e.getMessage();
             if (discover) {
                 throw new InstallationException(
-                        e.getMessage() + ", so indexers cannot be discovered; fix this or list them under indexers");
+                        fault + ", so indexers cannot be discovered; fix this or list them under jobs");
             }
-            warnings.add("magento.root: " + e.getMessage() + ", so indexer dependencies and views are unknown");
+            warnings.add("magento.root: " + fault + ", so indexer dependencies and views are unknown");
             return new Indexers(Map.of(), Map.of(), Map.of());
         }
     }

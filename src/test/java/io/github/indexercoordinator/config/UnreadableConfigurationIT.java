@@ -7,15 +7,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the launcher tells a user who cannot read the configuration. No node is running. */
 @Timeout(120)
@@ -38,19 +40,88 @@ final class UnreadableConfigurationIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            exec -q --slot=10min a -- x | exec [-q] --slot[=10m] [--wait=1h30m] JOB -- COMMAND
-            trigger a --slot --quiet    | trigger -q [--slot[=10m]] JOB...
-            status --json               | status [JOB...]
-            """)
-    void formThatNeedsAJvmIsAnsweredWithOneThatDoesNot(String arguments, String form) throws Exception {
-        Exit refused = call(arguments);
-        assertThat(refused.code()).isEqualTo(78);
-        assertThat(refused.output()).contains("cannot be read by this user", "door.group", form);
+    @ValueSource(strings = {"exec --all -- x", "trigger a", "status --json", "logs a", "doctor"})
+    void refusalIsOneLineThatNamesTheGroup(String arguments) throws Exception {
+        Path file = folder.resolve("conf/coordinator.yaml");
+        Files.setAttribute(file, "unix:gid", 1);
+        chmod(file, "rw-r-----");
+        String group =
+                Files.readAttributes(file, PosixFileAttributes.class).group().getName();
 
-        Exit advised = call(form.replaceAll("[\\[\\].]", ""));
-        assertThat(advised.code()).isEqualTo(69);
-        assertThat(advised.output()).contains("cannot reach the local node at " + folder);
+        assertThat(call(arguments))
+                .isEqualTo(new Exit(
+                        78,
+                        file + ": cannot be read by this user; run this command as a member of the group " + group
+                                + "\n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "trigger a --slot --quiet",
+                "trigger --slot=10m -q a b",
+                "trigger a -q",
+                "exec a --wait=1h --slot -q -- x"
+            })
+    void socketFormsTakeTheirOptionsInAnyOrder(String arguments) throws Exception {
+        Exit exit = call(arguments);
+
+        assertThat(exit.output()).contains("cannot reach the local node at " + folder);
+        assertThat(exit.code()).isEqualTo(69);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ".",
+                "app/etc/env.php",
+                "app/etc/config.php",
+                "app/code",
+                "app/code/A",
+                "app/code/A/Price",
+                "app/code/A/Price/etc",
+                "app/code/A/Price/etc/indexer.xml",
+                "vendor",
+                "bin/magento"
+            })
+    void commandStopsIfItsUserCannotReadMagento(String closed) throws Exception {
+        Path shop = installMagento();
+        chmod(shop.resolve(closed), "rwx------");
+
+        Exit exit = call("config show");
+
+        assertThat(exit.output()).containsPattern("cannot (be )?read").contains(shop.toString());
+        assertThat(exit.code()).isEqualTo(78);
+    }
+
+    @Test
+    void commandWarnsAndTakesEveryDeclaredJobIfItsUserCannotRunMagento() throws Exception {
+        installMagento();
+
+        Exit exit = call("pause nonexistent");
+
+        assertThat(exit.output()).contains("warning: magento.discover: cannot list Magento's indexers");
+        assertThat(call("config show").output()).contains("price");
+    }
+
+    private Path installMagento() throws IOException {
+        Path shop = folder.resolve("shop");
+        Map<String, String> files = Map.of(
+                "app/etc/env.php", "<?php return ['db' => ['table_prefix' => '']];",
+                "app/etc/config.php", "<?php return ['modules' => ['A_Price' => 1]];",
+                "app/code/A/Price/etc/module.xml", "<config><module name='A_Price'/></config>",
+                "app/code/A/Price/etc/indexer.xml", "<config><indexer id='price'/></config>",
+                "vendor/autoload.php", "",
+                "bin/magento", "<?php exit(1);");
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            Files.createDirectories(shop.resolve(file.getKey()).getParent());
+            Files.writeString(shop.resolve(file.getKey()), file.getValue());
+        }
+        Path configuration = folder.resolve("conf/coordinator.yaml");
+        Files.writeString(
+                configuration, "{ redis: { topology: none }, magento: { root: %s, discover: true } }".formatted(shop));
+        chmod(configuration, "rw-r--r--");
+        return shop;
     }
 
     @Test

@@ -128,7 +128,8 @@ final class MagentoInstallationsIT {
         assertEquals(
                 List.of(
                         "app/etc/env.php: db/table_prefix" + todo,
-                        "app/etc/env.php: db/connection/default/password" + todo),
+                        "app/etc/env.php: db/connection/default/password" + todo,
+                        Installation.COMPUTED_DATABASE),
                 read.warnings());
     }
 

@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.cli.client;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.HttpSettings;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.ServerUri;
+import io.github.indexercoordinator.node.http.OperatorToken;
 import io.github.indexercoordinator.node.http.TokenFile;
 import java.io.IOException;
 import java.net.URI;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The node that is asked over HTTP.
@@ -29,7 +32,13 @@ public record NodeTarget(URI url, Secret token) {
      *
      * @throws CommandFailure if what was named is no URL
      */
-    public static NodeTarget of(Optional<String> named, Map<String, String> environment, HttpSettings http)
+    public static NodeTarget of(Optional<String> named, Map<String, String> environment, Configuration configuration)
+            throws CommandFailure {
+        return of(named, environment, configuration.http(), () -> OperatorToken.read(configuration));
+    }
+
+    static NodeTarget of(
+            Optional<String> named, Map<String, String> environment, HttpSettings http, Supplier<Secret> sharedToken)
             throws CommandFailure {
         // The same variable may name this node in the configuration; only a URL is meant for us.
         Optional<String> text =
@@ -37,7 +46,8 @@ public record NodeTarget(URI url, Secret token) {
         if (text.isPresent()) {
             return new NodeTarget(parse(text.get()), http.token());
         }
-        return new NodeTarget(ofThisHost(http), http.token().present() ? http.token() : made(environment));
+        Secret token = http.token().present() ? http.token() : sharedToken.get();
+        return new NodeTarget(ofThisHost(http), token.present() ? token : made(environment));
     }
 
     private static URI ofThisHost(HttpSettings http) {

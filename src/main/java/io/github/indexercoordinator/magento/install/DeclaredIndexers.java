@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.Installation;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +28,8 @@ public final class DeclaredIndexers {
     public static IndexerGraph of(Path root, PhpFiles files, List<String> warnings) throws IOException {
         DeclaredIndexers declared = new DeclaredIndexers(warnings);
         Map<String, String> modules = modules(root, files);
-        for (Path folder : new ModuleFolders(root).with("etc/indexer.xml")) {
+        for (Path folder : new ModuleFolders(root)
+                .with("etc/indexer.xml", denied -> warnings.add(Installation.UNREADABLE + denied))) {
             declared.read(folder, modules);
         }
         return declared.graph;
@@ -52,6 +55,8 @@ public final class DeclaredIndexers {
                     declare(indexer);
                 }
             }
+        } catch (AccessDeniedException denied) {
+            warnings.add(Installation.UNREADABLE + denied.getFile());
         } catch (IOException e) {
             warnings.add(e.getMessage() + "; this module's indexer declarations are ignored");
         }

@@ -39,6 +39,13 @@ public final class EnvPhp {
         file.skipped().stream().filter(EnvPhp::needed).forEach(this::warnOfSkipped);
     }
 
+    /** Whether a file, as read without PHP, takes a database setting from an expression or a variable. */
+    public static boolean computesDatabase(PhpArray file) {
+        return !file.whole()
+                || file.skipped().stream().anyMatch(EnvPhp::needed)
+                || file.below("db/connection/default").values().stream().anyMatch(VARIABLE.asMatchPredicate());
+    }
+
     private static boolean needed(String path) {
         return path.equals("db/table_prefix")
                 || path.startsWith(CONNECTION)

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.FileContent;
+import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.NewFile;
 import io.github.indexercoordinator.config.StrangersFile;
 import io.vertx.core.json.DecodeException;
@@ -47,6 +49,10 @@ public record IndexerSearch(
      * @throws IOException if it insists on an answer, and there is none
      */
     public Map<String, Optional<String>> find(Path root, List<String> program, IndexerGraph graph) throws IOException {
+        Path magento = root.resolve("bin/magento");
+        if (FileContent.isDenied(magento) || (Files.exists(magento) && !Files.isReadable(magento))) {
+            warnings.add(Installation.UNREADABLE + magento);
+        }
         Map<String, String> groups = graph.groups();
         Map<String, Optional<String>> found = new LinkedHashMap<>();
         for (String id : ids(root, program, graph)) {
@@ -90,7 +96,7 @@ public record IndexerSearch(
     }
 
     private List<String> withoutMagento(String why, Optional<LastFound> last, IndexerGraph graph) {
-        warnings.add("magento.discover: cannot list Magento's indexers (" + why + "); "
+        warnings.add(Installation.NOT_LISTED + " (" + why + "); "
                 + (last.isPresent() ? "using the cached list" : "using the modules' declarations"));
         return last.map(LastFound::ids).orElseGet(() -> List.copyOf(graph.ids()));
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.FileContent;
 import io.github.indexercoordinator.config.StrangersFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,9 +22,23 @@ public record ModuleFolders(Path root) {
 
     /** Those that contain this file, such as {@code etc/indexer.xml}, in a steady order. */
     public List<Path> with(String file) throws IOException {
-        Set<Path> folders = new LinkedHashSet<>(registered());
-        folders.addAll(twoBelow(root.resolve("app/code")));
+        return with(file, denied -> {});
+    }
+
+    /**
+     * Like {@link #with(String)}, and reports the modules that this user cannot enter. Other packages in {@code vendor} are
+     * not reported, provided that Composer lists the modules.
+     */
+    List<Path> with(String file, Consumer<Path> denied) throws IOException {
+        List<Path> registered = registered();
+        Set<Path> modules = new LinkedHashSet<>(registered);
+        modules.addAll(twoBelow(root.resolve("app/code")));
+        Set<Path> folders = new LinkedHashSet<>(modules);
         folders.addAll(twoBelow(root.resolve("vendor")));
+        (registered.isEmpty() ? folders : modules)
+                .stream()
+                        .filter(folder -> FileContent.isDenied(folder.resolve(file)))
+                        .forEach(denied);
         return folders.stream()
                 .flatMap(folder -> BELOW.stream().map(folder::resolve))
                 .map(Path::normalize)
@@ -35,7 +51,7 @@ public record ModuleFolders(Path root) {
     private List<Path> registered() throws IOException {
         Path list = root.resolve("vendor/composer/autoload_files.php");
         List<Path> folders = new ArrayList<>();
-        if (Files.isRegularFile(list)) {
+        if (Files.isRegularFile(list) || FileContent.isDenied(list)) {
             Matcher file = REGISTERED.matcher(StrangersFile.read(list));
             while (file.find()) {
                 Path base = file.group(1).equals("$vendorDir") ? root.resolve("vendor") : root;
@@ -54,11 +70,12 @@ public record ModuleFolders(Path root) {
     }
 
     private static List<Path> below(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(folder) && !FileContent.isDenied(folder)) {
             return List.of();
         }
         List<Path> found = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, Files::isDirectory)) {
+        try (DirectoryStream<Path> entries =
+                Files.newDirectoryStream(folder, entry -> Files.isDirectory(entry) || FileContent.isDenied(entry))) {
             entries.forEach(found::add);
         }
         return found;

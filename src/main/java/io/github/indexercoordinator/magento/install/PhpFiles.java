@@ -58,7 +58,7 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
     }
 
     /** What stands in it plainly; executes nothing. */
-    PhpArray plain(Path file) throws IOException {
+    public PhpArray plain(Path file) throws IOException {
         return PhpArrayReader.read(StrangersFile.read(file));
     }
 }

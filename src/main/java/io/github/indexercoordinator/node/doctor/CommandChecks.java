@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.FileAccess;
+import io.github.indexercoordinator.config.FileContent;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.guard.NativeText;
@@ -9,6 +10,7 @@ import io.github.indexercoordinator.guard.ProgramFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,9 +23,14 @@ import java.util.stream.Collectors;
  * Whether the indexers' commands can be started here. Reads the file system.
  *
  * @param searchPath the value of {@code PATH} that a node would be started with
- * @param user who runs this
+ * @param user the node's user
+ * @param asNodeUser whether this process has that user's access to files
  */
-public record CommandChecks(String searchPath, String user) {
+public record CommandChecks(String searchPath, String user, boolean asNodeUser) {
+    public CommandChecks(String searchPath, String user) {
+        this(searchPath, user, true);
+    }
+
     private record Start(String program, String directory, String searchPath, boolean encodable) {}
 
     /** Checks the jobs that may run on this node. A name that is only used as a lock needs no program. */
@@ -80,6 +87,10 @@ public record CommandChecks(String searchPath, String user) {
         }
         Path directory = Path.of(start.directory());
         try {
+            if (!asNodeUser
+                    && FileAccess.to(directory).call(() -> FileContent.isDenied(directory.resolve(start.program())))) {
+                return unchecked(directory.resolve(start.program()), indexers);
+            }
             if (FileAccess.to(directory).call(() -> Files.isDirectory(directory))) {
                 return ProgramFiles.accessTo(start.program(), start.searchPath(), directory)
                         .call(() -> program(start, indexers));
@@ -87,7 +98,7 @@ public record CommandChecks(String searchPath, String user) {
             return Finding.problem(
                     "command",
                     "the directory " + start.directory() + " of " + indexers + " does not exist on this host",
-                    "deploy it, or change the directory (indexers.*.directory, defaults.directory)");
+                    "deploy it, or change the directory (jobs.*.directory, defaults.directory)");
         } catch (FileAccess.NoResponseException hung) {
             return Finding.problem("command", indexers + " cannot start: " + hung.getMessage(), "");
         }
@@ -102,10 +113,13 @@ public record CommandChecks(String searchPath, String user) {
                                 + (start.program().contains("/") ? " in " + start.directory() : " on its PATH"),
                         start.program().contains(" ")
                                 ? "separate the program and its arguments with commas, as in [php, bin/feed.php]"
-                                : "install it, or change the command (indexers.*.command, defaults.command)"));
+                                : "install it, or change the command (jobs.*.command, defaults.command)"));
     }
 
     private Finding startable(Path file, Start start, String indexers) {
+        if (!Files.isExecutable(file) && !asNodeUser && isExecutableByOwner(file)) {
+            return unchecked(file, indexers);
+        }
         if (!Files.isExecutable(file)) {
             return Finding.problem(
                     "command",
@@ -123,10 +137,23 @@ public record CommandChecks(String searchPath, String user) {
                 owner(file).filter(name -> ofTheShop(start) && !name.equals(user) && !name.equals("root"));
         return owner.map(name -> Finding.warning(
                         "command",
-                        file + " belongs to " + name + ", but the current user is " + user,
+                        file + " belongs to " + name + ", but the node's user is " + user,
                         "run the node as " + name
                                 + ", so that the application can write to the files that jobs create"))
                 .orElseGet(() -> Finding.ok("command", file + " is executable; used by " + indexers));
+    }
+
+    private Finding unchecked(Path program, String indexers) {
+        return Finding.warning(
+                "command", "this user cannot check " + program + " of " + indexers, "run doctor as " + user);
+    }
+
+    private static boolean isExecutableByOwner(Path file) {
+        try {
+            return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OWNER_EXECUTE);
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     private static boolean ofTheShop(Start start) {

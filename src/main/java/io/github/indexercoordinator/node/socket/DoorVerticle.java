@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.OperatorGroup;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.indexer.RunPings;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -141,11 +143,13 @@ public final class DoorVerticle extends VerticleBase {
 
     private Future<Void> open(Path socket, Path place) {
         try {
-            if (!settings.group().isEmpty()) {
-                Files.getFileAttributeView(socket, PosixFileAttributeView.class)
-                        .setGroup(socket.getFileSystem()
-                                .getUserPrincipalLookupService()
-                                .lookupPrincipalByGroupName(settings.group()));
+            PosixFileAttributeView attributes = Files.getFileAttributeView(socket, PosixFileAttributeView.class);
+            if (settings.group().isEmpty()) {
+                admitOperators(attributes);
+            } else {
+                attributes.setGroup(socket.getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByGroupName(settings.group()));
             }
             Files.setAttribute(socket, "unix:mode", settings.mode());
             Files.move(socket, place, StandardCopyOption.ATOMIC_MOVE);
@@ -154,6 +158,17 @@ public final class DoorVerticle extends VerticleBase {
             return Future.succeededFuture();
         } catch (IOException e) {
             return Future.failedFuture(e);
+        }
+    }
+
+    private void admitOperators(PosixFileAttributeView socket) {
+        Optional<GroupPrincipal> operators = OperatorGroup.of(configuration.current());
+        try {
+            if (operators.isPresent()) {
+                socket.setGroup(operators.get());
+            }
+        } catch (IOException notAMember) {
+            LOG.warn("cannot give the local socket to the group {}; add the node's user to it", OperatorGroup.NAME);
         }
     }
 

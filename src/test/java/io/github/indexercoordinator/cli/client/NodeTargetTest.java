@@ -28,14 +28,18 @@ final class NodeTargetTest {
         "http://[::1]:8085, http://[::1]:8085",
     })
     void aNodeIsNamedByItsUrl(String text, String url) throws Exception {
-        assertEquals(url, NodeTarget.of(Optional.of(text), Map.of(), HERE).url().toString());
+        assertEquals(
+                url,
+                NodeTarget.of(Optional.of(text), Map.of(), HERE, () -> Secret.NONE)
+                        .url()
+                        .toString());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"web2", "web2:8085", "redis://web2", "http://", "http://a b"})
     void whatIsNoUrlIsRefused(String text) {
-        CommandFailure refused =
-                assertThrows(CommandFailure.class, () -> NodeTarget.of(Optional.of(text), Map.of(), HERE));
+        CommandFailure refused = assertThrows(
+                CommandFailure.class, () -> NodeTarget.of(Optional.of(text), Map.of(), HERE, () -> Secret.NONE));
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
     }
 
@@ -55,7 +59,11 @@ final class NodeTargetTest {
     })
     void thisHostsNodeIsAskedWhereItListens(String host, String url) throws Exception {
         HttpSettings here = new HttpSettings(host, 8085, TOKEN);
-        assertEquals(url, NodeTarget.of(Optional.empty(), Map.of(), here).url().toString());
+        assertEquals(
+                url,
+                NodeTarget.of(Optional.empty(), Map.of(), here, () -> Secret.NONE)
+                        .url()
+                        .toString());
     }
 
     @Test
@@ -67,14 +75,17 @@ final class NodeTargetTest {
         HttpSettings noToken = new HttpSettings("127.0.0.1", 8085, Secret.NONE);
         assertEquals(
                 new Secret("made"),
-                NodeTarget.of(Optional.empty(), environment, noToken).token());
+                NodeTarget.of(Optional.empty(), environment, noToken, () -> Secret.NONE)
+                        .token());
         assertEquals(
                 Secret.NONE,
-                NodeTarget.of(Optional.of("http://web2:1"), environment, noToken)
+                NodeTarget.of(Optional.of("http://web2:1"), environment, noToken, () -> Secret.NONE)
                         .token());
     }
 
     private static String urlWith(Map<String, String> environment) throws CommandFailure {
-        return NodeTarget.of(Optional.empty(), environment, HERE).url().toString();
+        return NodeTarget.of(Optional.empty(), environment, HERE, () -> Secret.NONE)
+                .url()
+                .toString();
     }
 }

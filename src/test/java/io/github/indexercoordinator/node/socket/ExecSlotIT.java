@@ -101,6 +101,8 @@ final class ExecSlotIT {
         Process waiter = waiting(site.exec("web2", "--slot=1s sibling", "echo sibling"));
         assertThat(Exit.of(earlier).code()).isEqualTo(1);
         assertThat(Exit.of(waiter).out()).isEqualTo("sibling\n");
+        assertThat(Exit.of(site.command("status --check")).out())
+                .containsPattern("busy failed on web1 with exit code 1 after \\d");
         eventually("the failure is pinged", () -> site.pings.contains("/busy/fail"));
         assertThat(Exit.of(site.exec("web2", "-q --slot=1s busy", "echo next")).out())
                 .isEqualTo("next\n");
@@ -150,7 +152,9 @@ final class ExecSlotIT {
             site.startNode("web1");
             Files.setAttribute(site.socket("web1"), "unix:uid", 1); // as if the node ran as a third user
 
-            assertThat(Exit.of(site.asNobody(OUTSIDER, "status")).err()).contains("door.group");
+            assertThat(Exit.of(site.asNobody(OUTSIDER, "status")).err())
+                    .hasLineCount(1)
+                    .contains("add it to the group");
             assertThat(Exit.of(site.asNobody(MEMBER, "status")).out())
                     .contains("sibling")
                     .doesNotContain("http:");

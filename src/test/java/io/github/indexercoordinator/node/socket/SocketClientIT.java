@@ -84,6 +84,13 @@ final class SocketClientIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"trigger a --slot=10m b --quiet", "trigger --slot=10m -q a b"})
+    void triggerTakesItsOptionsInAnyOrder(String arguments) throws Exception {
+        assertThat(call("door.socket: %s", arguments, "ok [{\"event\":\"lock-won\"}]"))
+                .isEqualTo(new Call("trigger 600 a b", 0, ""));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             exec -q --slot a -- x           | error unknown request "slot"    | 78  | no java
             exec -q --slot a -- x           | silent no lock store responds   | 69  | no lock store responds

@@ -1,0 +1,31 @@
+package io.github.indexercoordinator.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.Optional;
+
+/**
+ * The Unix group whose members operate the nodes. An installation opts in by giving its configuration file to the group,
+ * so the same file works on servers that do not have the group.
+ */
+public final class OperatorGroup {
+    public static final String NAME = "indexer-coordinator";
+
+    private OperatorGroup() {}
+
+    /** The group, if the configuration file belongs to it. Blocks for at most {@link FileAccess#LIMIT}. */
+    public static Optional<GroupPrincipal> of(Configuration configuration) {
+        Path file = configuration.file();
+        try {
+            return Optional.of(FileAccess.to(file)
+                            .call(() -> Files.readAttributes(file, PosixFileAttributes.class)
+                                    .group()))
+                    .filter(group -> group.getName().equals(NAME));
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return Optional.empty();
+        }
+    }
+}
