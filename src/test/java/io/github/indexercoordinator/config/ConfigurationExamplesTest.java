@@ -51,7 +51,7 @@ final class ConfigurationExamplesTest {
         String quickStart =
                 MarkdownPage.read(Path.of("README.md")).codeBlocks("yaml").get(0);
         assertThat(loader.of(Files.readString(PACKAGED) + quickStart).indexers())
-                .containsOnlyKeys("product_feed");
+                .containsOnlyKeys("product_feed", "backup");
     }
 
     @Test
@@ -59,7 +59,7 @@ final class ConfigurationExamplesTest {
         String packaged = Files.readString(PACKAGED);
         String uncommented = packaged.replaceAll("(?m)^#(?=\\w| {2})", "");
         assertThat(loader.of(packaged).indexers()).isEmpty();
-        assertThat(loader.of(uncommented).indexers()).containsOnlyKeys("product_feed");
+        assertThat(loader.of(uncommented).indexers()).containsOnlyKeys("product_feed", "backup");
     }
 
     @Test
