@@ -4,7 +4,7 @@ import * as ask from "./api.js";
 import { cancelSummary, cancelWarning } from "./cancel.js";
 import { revoked } from "./words.js";
 import { toast } from "./say.js";
-import { at, left, moment } from "./times.js";
+import { at, dateAndTime, left } from "./times.js";
 import { leaseLeft } from "./state.js";
 import { token } from "./token.js";
 
@@ -72,14 +72,19 @@ export class Actions {
    * Asks for the token, until it is the right one; then does what was refused without it.
    * @param {(() => unknown) | null} [then]
    */
-  askToken(then = null, wrong = false) {
+  askToken(then = null, wrong = false, remembered = token.isRemembered()) {
     const input = el("input", { type: "password", autocomplete: "off", spellcheck: "false", "aria-invalid": wrong });
     input.value = token.get();
-    form("Enter the node's token", "Pausing, cancelling, silencing, releasing and viewing output require the token. It is http.token in the configuration or, by default, the contents of /var/lib/indexer-coordinator/http-token (~/.local/state/indexer-coordinator/http-token for a node started by hand). This page keeps it until you reload.",
-      [wrong ? el("p", { class: "error", role: "alert", text: `This is not the token of ${this.model.node || "this node"}.` }) : null, field("Token", input)], "Continue", async () => {
+    const remember = el("input", { type: "checkbox", checked: remembered });
+    form("Enter the node's token", "Pausing, cancelling, silencing, releasing and viewing output require the token. It is http.token in the configuration or, by default, the contents of /var/lib/indexer-coordinator/http-token (~/.local/state/indexer-coordinator/http-token for a node started by hand).",
+      [wrong ? el("p", { class: "error", role: "alert", text: `This is not the token of ${this.model.node || "this node"}.` }) : null, field("Token", input),
+        el("label", { class: "check" }, remember, "Remember the token in this browser")], "Continue", async () => {
         token.set(input.value.trim());
-        if (await ask.trusted().catch(() => true)) await then?.();
-        else this.askToken(then, true);
+        token.remember(false);
+        if (!token.get()) return;
+        if (!(await ask.trusted().catch(() => true))) return this.askToken(then, true, remember.checked);
+        token.remember(remember.checked);
+        await then?.();
       });
   }
 
@@ -107,7 +112,7 @@ function whatBecomes(indexer) {
 
 /** @param {{indexer: string, missedAt: string | null}} answer */
 function resumed({ indexer, missedAt }) {
-  return `${indexer} is no longer paused.${missedAt ? ` It missed a trigger at ${moment(at(missedAt))}.` : ""}`;
+  return `${indexer} is no longer paused.${missedAt ? ` It missed a trigger at ${dateAndTime(at(missedAt))}.` : ""}`;
 }
 
 function released(id, answer) {

@@ -16,7 +16,7 @@ import { servers } from "./servers.js";
 import { stores } from "./stores.js";
 import { EventStream } from "./stream.js";
 import { Timeline } from "./timeline.js";
-import { forInput } from "./times.js";
+import { token } from "./token.js";
 
 const STATUS_EVERY_MS = 4000;
 const LOCKS_EVERY_MS = 12000;
@@ -47,6 +47,7 @@ async function load() {
   loaded = false;
   try {
     const [overview, , recent] = await Promise.all([ask.overview(), timeline.catchUp(), ask.history({ limit: 60, skips: true })]);
+    showUser(overview.user);
     model.overview(overview);
     model.past(recent.events);
     model.events = recent.events;
@@ -62,6 +63,13 @@ async function load() {
   } catch (failure) {
     if (failure.status !== 401) setTimeout(load, 3000);
   }
+}
+
+/** @param {string | null} user the name from a proxy's login, which replaces the token */
+function showUser(user) {
+  token.fromProxy = Boolean(user);
+  byId("token-button").hidden = token.fromProxy;
+  say(byId("user"), user ?? "");
 }
 
 async function loadVerdicts() {

@@ -71,7 +71,7 @@ export class Output {
   async reload() {
     if (this.run.source === "exec") return say(this.#note, "This run used exec, which keeps no output.");
     const tried = token.get();
-    if (!tried) return this.#lock(tried);
+    if (!tried && !token.fromProxy) return this.#lock(tried);
     this.#refusedToken = null;
     this.#unlock.hidden = true;
     const running = this.isRunning();

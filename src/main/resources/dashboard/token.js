@@ -1,14 +1,36 @@
-/* The node's token. Only this page has it, and only until it is loaded anew: while a node is down, anybody on its host may serve another
-   page, or listen, in its place. So the node is shown that we know the token, and not the token. */
+/* The node's token. While a node is down, any local user can listen on its port or serve a page in its place. The page therefore
+   sends a proof instead of the token, and stores the token only if the user asks for that. */
 
-let known = "";
+/** One proxy may serve several fleets under different prefixes. */
+const STORAGE_KEY = `token ${location.pathname}`;
+
+let known = withStorage((storage) => storage.getItem(STORAGE_KEY)) ?? "";
 const listeners = [];
 
+/**
+ * A browser that blocks site data throws on every access.
+ * @param {(storage: Storage) => string | null | void} use
+ */
+function withStorage(use) {
+  try {
+    return use(localStorage);
+  } catch {
+    return null;
+  }
+}
+
 export const token = {
+  /** Whether a proxy adds the token to every request. */
+  fromProxy: false,
   get: () => known,
   set(value) {
     known = value;
     for (const listener of listeners) listener();
+  },
+  isRemembered: () => Boolean(withStorage((storage) => storage.getItem(STORAGE_KEY))),
+  /** @param {boolean} wanted whether the current token is stored, or the stored one removed */
+  remember(wanted) {
+    withStorage((storage) => (wanted ? storage.setItem(STORAGE_KEY, known) : storage.removeItem(STORAGE_KEY)));
   },
   onChange: (listener) => listeners.push(listener),
 

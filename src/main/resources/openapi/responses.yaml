@@ -73,7 +73,7 @@ Silence:
   required: [silencedUntil, silencedBy, silenceReason]
   properties:
     silencedUntil: { type: [string, "null"], format: date-time }
-    silencedBy: { type: [string, "null"], description: "USER@NODE for a command, or http:ADDRESS." }
+    silencedBy: { type: [string, "null"], description: "USER@NODE for a command, a proxy's user, or http:ADDRESS." }
     silenceReason: { type: [string, "null"] }
 
 SilenceResult:
@@ -336,6 +336,7 @@ JobStatus:
       description: >-
         What holds the job's lock or delays its pending run, as text for people. Null during the job's own run, and if
         nothing is known.
+    startable: { type: boolean, description: False if no live node may run the job. A trigger is then refused. }
     skipped24h: { type: [integer, "null"], format: int64, description: Skipped triggers on all nodes. Requires Redis. }
     backlogCapped: { type: boolean, description: Whether there are more entries than `backlog` counts. }
     removed: { type: boolean, description: Present and true if the job is running but no longer configured. }
@@ -405,11 +406,19 @@ Overview:
   properties:
     node: { type: string }
     at: { type: string, format: date-time }
+    user: { type: [string, "null"], description: The user that a proxy has named in Coordinator-User. }
     complete: { type: boolean }
     partial: { type: array, items: { type: string } }
     hoursFrom: { type: string, format: date-time }
     until: { type: string, format: date-time }
     indexers: { type: array, items: { $ref: "#/components/schemas/JobOverview" } }
+
+Schedule:
+  type: object
+  required: [cron, zone]
+  properties:
+    cron: { type: string }
+    zone: { type: string }
 
 JobOverview:
   type: object
@@ -424,6 +433,11 @@ JobOverview:
         Present and true if the job is running but no longer configured. Only its groups, ttlMs and heartbeatMs are its
         own settings then, and they are empty or 0 if unknown.
     whenBusy: { type: string }
+    schedule: { oneOf: [{ $ref: "#/components/schemas/Schedule" }, { type: "null" }] }
+    expectSchedule: { oneOf: [{ $ref: "#/components/schemas/Schedule" }, { type: "null" }] }
+    expectEveryMs: { type: [integer, "null"], format: int64 }
+    after: { type: array, items: { type: string } }
+    timeoutMs: { type: integer, format: int64 }
     ttlMs: { type: integer, format: int64 }
     heartbeatMs: { type: integer, format: int64 }
     minIntervalMs: { type: integer, format: int64 }

@@ -535,7 +535,10 @@ components:
     token:
       type: http
       scheme: bearer
-      description: The setting http.token, or the file http-token in the node's state directory.
+      description: >-
+        The setting http.token, or the file http-token in the node's state directory. With the token, a proxy can name
+        its user in the header Coordinator-User. Such a request needs the host of http.publicUrl, and its origin
+        unless the method is GET or HEAD.
   parameters:
     Subject:
       name: subject

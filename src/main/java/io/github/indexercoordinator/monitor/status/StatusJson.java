@@ -170,6 +170,7 @@ final class StatusJson {
                                 ? null
                                 : lock.ledger().last().info().kind().label())
                 .put("blockedBy", blocker(job).orElse(null))
+                .put("startable", fleet.mayHaveNodeFor(job.settings()))
                 .put("stores", LockJson.byStore(job.lock()))
                 .put(
                         "renewedMsAgo",

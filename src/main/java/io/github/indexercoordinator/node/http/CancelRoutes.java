@@ -26,7 +26,7 @@ public record CancelRoutes(KnownJobs jobs, Canceller canceller, EventPublisher e
 
     private void cancel(RoutingContext request, String job) {
         canceller
-                .cancel(job, "http@" + request.request().remoteAddress().hostAddress())
+                .cancel(job, ProxyLogin.operator(request, "http@"))
                 .onSuccess(result -> {
                     result.stopped().ifPresent(this::publish);
                     request.json(toJson(job, result));

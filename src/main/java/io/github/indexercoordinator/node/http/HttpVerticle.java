@@ -92,8 +92,9 @@ public final class HttpVerticle extends VerticleBase {
         slowClients.mount(router);
         router.route().handler(HttpVerticle::addSecurityHeaders);
         router.route().handler(this::checkOrigin);
-        // The token rule comes first, so that a command which uses a different name receives its challenge.
         TokenRule tokenRule = new TokenRule(settings, token);
+        new ProxyLogin(publicUrl, tokenRule).mount(router);
+        // The token rule precedes the host check, so that a command which uses a different name receives its challenge.
         tokenRule.mount(router);
         router.route().handler(request -> checkHost(request, tokenRule));
         Problems.mount(router);
@@ -128,7 +129,7 @@ public final class HttpVerticle extends VerticleBase {
 
     /**
      * Refuses browser pages whose name an attacker points at this node (DNS rebinding). Such a page does not have the
-     * token, so a request with the token may use any name.
+     * token, so a request with the token may use any name, unless a {@link ProxyLogin} has added the token.
      */
     private void checkHost(RoutingContext request, TokenRule tokenRule) {
         @Nullable HostAndPort authority = request.request().authority();
@@ -152,20 +153,13 @@ public final class HttpVerticle extends VerticleBase {
                 || NetUtil.isValidIpV6Address(host);
     }
 
-    /** The origin as browsers send it, which omits the scheme's default port. */
-    private static String origin(URI url) {
-        int defaultPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
-        return url.getScheme() + "://" + url.getHost()
-                + (url.getPort() < 0 || url.getPort() == defaultPort ? "" : ":" + url.getPort());
-    }
-
     /** Keeps out all other foreign pages. */
     private void checkOrigin(RoutingContext request) {
         @Nullable String origin = request.request().getHeader(HttpHeaders.ORIGIN);
         @Nullable String host = request.request().getHeader(HttpHeaders.HOST);
         if (origin != null
                 && publicUrl
-                        .map(HttpVerticle::origin)
+                        .map(ProxyLogin::origin)
                         .filter(origin::equalsIgnoreCase)
                         .isEmpty()
                 && !origin.equalsIgnoreCase("http://" + host)

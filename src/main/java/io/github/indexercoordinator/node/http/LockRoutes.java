@@ -36,7 +36,7 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
 
     private void delete(RoutingContext request, String indexer) {
         boolean now = Parameters.flag(request, "now");
-        String by = "http@" + request.request().remoteAddress().hostAddress();
+        String by = ProxyLogin.operator(request, "http@");
         locks.status(indexer)
                 .compose(status -> status.holder()
                         .filter(held -> now || !held.revoked())

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.event.RunDurations;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /api/overview}: what every indexer has done lately; {@code GET /api/locks}: who holds what now, anywhere, and how the
@@ -116,6 +118,7 @@ public final class OverviewRoutes implements HttpRoutes {
                     .put("events", TokenRule.visible(request, events.stream())));
         });
         return head(clock.instant())
+                .put("user", ProxyLogin.user(request).orElse(null))
                 .put("complete", known.partial().isEmpty())
                 .put("partial", new JsonArray(known.partial()))
                 .put("hoursFrom", known.since().toString())
@@ -132,9 +135,19 @@ public final class OverviewRoutes implements HttpRoutes {
                 .put("indexer", indexer.id())
                 .put("groups", new JsonArray(indexer.groups()))
                 .put("whenBusy", indexer.whenBusy().name().toLowerCase(Locale.ROOT))
+                .put("schedule", schedule(indexer.schedule()))
+                .put("expectSchedule", schedule(indexer.policy().expectSchedule()))
+                .put("expectEveryMs", indexer.policy().expectEvery().map(Duration::toMillis).orElse(null))
+                .put("after", new JsonArray(indexer.policy().after()))
+                .put("timeoutMs", indexer.timeout().toMillis())
                 .put("ttlMs", indexer.ttl().toMillis())
                 .put("heartbeatMs", indexer.heartbeat().toMillis())
                 .put("minIntervalMs", indexer.minInterval().toMillis());
+    }
+
+    private static @Nullable JsonObject schedule(Optional<Schedule> schedule) {
+        return schedule.map(cron -> JsonObject.of("cron", cron.expression().toString(), "zone", cron.zone().getId()))
+                .orElse(null);
     }
 
     private void locks(RoutingContext request) {

@@ -33,7 +33,7 @@ public record PauseRoutes(KnownJobs indexers, LockOperations locks, Supplier<Fut
 
     private void put(RoutingContext request) {
         String indexer = Parameters.known(request.pathParam("indexer"), indexers);
-        String by = "http:" + request.request().remoteAddress().hostAddress();
+        String by = ProxyLogin.operator(request, "http:");
         answer(request, locks.pause(indexer, order(request, by)), indexer);
     }
 

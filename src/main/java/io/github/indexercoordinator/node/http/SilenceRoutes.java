@@ -31,7 +31,7 @@ public record SilenceRoutes(Silences silences, FleetMonitor monitor) implements 
     }
 
     private void put(RoutingContext request) {
-        String by = "http:" + request.request().remoteAddress().hostAddress();
+        String by = ProxyLogin.operator(request, "http:");
         Silences.Order order = JsonBody.read(request, EXPECTED_BODY, body -> order(body, by));
         change(
                 request,

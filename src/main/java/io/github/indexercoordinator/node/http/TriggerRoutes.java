@@ -74,6 +74,7 @@ public record TriggerRoutes(
         if (message.getValue("id") == null) {
             message.put("id", ids.isEmpty() ? newId.get() : ids.get(0));
         }
+        ProxyLogin.user(request).ifPresent(user -> message.put("source", SOURCE + ":" + user));
         return message.put("indexer", request.pathParam("indexer"));
     }
 

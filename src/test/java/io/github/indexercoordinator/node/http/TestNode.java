@@ -63,6 +63,7 @@ final class TestNode implements Readiness {
     final StoreHealth health = new StoreHealth(() -> NOW, StoreHealth.Listener.NONE);
     volatile List<String> missing = List.of();
     volatile boolean stopping;
+    volatile String publicUrl = "";
     volatile List<String> jobsWithHistory = List.of("stock", "price");
     final RecentEvents recent = new RecentEvents(new EventJson("web1"), InstantSource.system());
     final RunOutputs outputs = new RunOutputs(() -> Duration.ZERO);
@@ -80,7 +81,7 @@ final class TestNode implements Readiness {
     /** Listens and gives a client of it. */
     RawHttp start(String host, Duration patience) throws TimeoutException {
         HttpVerticle server =
-                new HttpVerticle(new HttpSettings(host, 0, Secret.NONE), new Secret(TOKEN), patience, routes());
+                new HttpVerticle(new HttpSettings(host, 0, Secret.NONE, publicUrl), new Secret(TOKEN), patience, routes());
         deployment = vertx.deployVerticle(server).await(20, SECONDS);
         return new RawHttp(server.port());
     }

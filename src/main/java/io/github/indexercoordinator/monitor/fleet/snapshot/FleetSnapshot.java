@@ -168,6 +168,13 @@ public record FleetSnapshot(
         return nodes.map(Membership::live).orElse(List.of());
     }
 
+    /** False only if it is certain that no live node may run the job. */
+    public boolean mayHaveNodeFor(IndexerSettings job) {
+        return !knowsAllNodes()
+                || (observer.isPresent() && NodeProfile.mayAllRun(job))
+                || liveNodes().stream().anyMatch(node -> node.profile().mayRun(job));
+    }
+
     /** Which jobs a node may run. Its handlers are known only while it is live. */
     public NodeProfile profileOf(String node) {
         return liveNodes().stream()
