@@ -14,10 +14,11 @@ export function takeVerdicts(model, answer) {
 /** Current failures are left to the node's list of problems. */
 export const isAdvice = (verdict) => verdict.level !== "normal" && verdict.kind !== "failing";
 
+/** Fills the list below the problems, and returns the number of recommendations. */
 export function drawAdvice(model) {
   const advised = advice(model);
   draw("advice-list", advised);
-  byId("advice").hidden = advised.length === 0;
+  return advised.length;
 }
 
 function advice(model) {
@@ -32,7 +33,7 @@ function draw(list, all) {
   if (key === drawn[list]) return;
   drawn[list] = key;
   byId(list).replaceChildren(...all.slice(0, 8).map(({ tone, indexers = [], text }) => el("li", { "data-tone": tone },
-    ...indexers.flatMap((indexer, i) => [i ? ", " : null, jobLink(indexer)]), indexers.length ? ": " : null, text)),
+    "Recommendation for ", ...indexers.flatMap((indexer, i) => [i ? ", " : null, jobLink(indexer)]), indexers.length ? ": " : null, text)),
   ...(all.length > 8 ? [el("li", { text: `and ${all.length - 8} more` })] : []));
 }
 

@@ -4,8 +4,8 @@ import { GAP, isUnsuccessful } from "./lanes.js";
 import { runName } from "./scope.js";
 import { kind, mysqlOnly } from "./words.js";
 
-/** Draws into the plot's canvas, with a line for now and one for the moment `looked` at, if any; gives the boxes of the bars, in its pixels. */
-export function drawBands(plot, bands, model, [from, to], chosen, looked) {
+/** Draws into the plot's canvas, with a line for now; gives the boxes of the bars, in its pixels. */
+export function drawBands(plot, bands, model, [from, to], chosen) {
   const { ctx } = plot;
   const inks = { running: colour("--running"), succeeded: colour("--good"), failed: colour("--bad"), cut: colour("--warn"),
     down: colour("--bad-soft"), downLine: colour("--bad"), text: colour("--text"), line: colour("--line"), surface: colour("--surface") };
@@ -25,7 +25,6 @@ export function drawBands(plot, bands, model, [from, to], chosen, looked) {
   });
   drawTakeovers(ctx, boxes, inks);
   if (model.now() < to) drawMoment(ctx, plot, X(model.now()), "now", inks.text);
-  if (looked !== null && looked >= from && looked <= to) drawMoment(ctx, plot, X(looked), "selected time", inks.running);
   ctx.restore();
   return boxes;
 }

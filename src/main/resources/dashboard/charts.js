@@ -1,4 +1,4 @@
-/* Two small charts of an indexer, by uPlot: how long its runs took, and when it was skipped. */
+/* The chart of a job's run durations, by uPlot. */
 import uPlot from "./uplot.js";
 import { colour, el } from "./dom.js";
 import { axisTimes, length } from "./times.js";
@@ -31,14 +31,5 @@ export function durations(runs, usualMs) {
     scales: { y: { range: (plot, low, high) => [0, (high || 1) * 1.1] } },
     axes: [{ ...axis(), values: axisTimes, space: 80 }, { ...axis(), size: 62, incrs: STEPS, values: (plot, splits) => splits.map((split) => (split ? length(split) : "0")) }],
     series: [{}, line, { stroke: colour("--muted"), dash: [4, 4], width: 1, points: { show: false } }],
-  }, data);
-}
-
-export function skipBars(skips, hoursFrom) {
-  const data = [skips.map((count, hour) => hoursFrom / 1000 + hour * 3600), skips];
-  return chart("Skips by hour", {
-    scales: { x: { range: () => [hoursFrom / 1000, hoursFrom / 1000 + skips.length * 3600] }, y: { range: (plot, low, high) => [0, Math.max(1, high)] } },
-    axes: [{ ...axis(), values: axisTimes, space: 60 }, { ...axis(), size: 40, incrs: [1, 2, 5, 10, 20, 50, 100, 500, 1000, 5000] }],
-    series: [{}, { stroke: colour("--warn"), fill: colour("--warn"), width: 0, points: { show: false }, paths: uPlot.paths.bars({ size: [0.7, 40], align: 1 }) }],
   }, data);
 }

@@ -1,19 +1,22 @@
-/* Everything of one indexer in a dialog: who holds it, is it alive, what it says, who waits, why it was skipped, and what to change. */
+/* A job's dialog: its problems, output, actions, settings and runs, with the details of its lock folded away. */
 import { el, say } from "./dom.js";
 import * as ask from "./api.js";
 import { isAdvice, verdictList } from "./advice.js";
 import { canCancel } from "./cancel.js";
-import { durations, skipBars } from "./charts.js";
+import { durations } from "./charts.js";
 import { toRun } from "./links.js";
 import { Output } from "./output.js";
 import { runsTable } from "./runstable.js";
-import { intoRun, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
+import { scheduleText } from "./schedule.js";
+import { canTrigger, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
 import { judged } from "./judge.js";
 import { revoked, whySkipped } from "./words.js";
-import { ago, at, left, length, local, moment, whole } from "./times.js";
+import { ago, at, dateAndTime, left, length, local, moment } from "./times.js";
+
+const NOT_STARTABLE = "refused, because no live node can start this job";
 
 export class Details {
-  #charts = [];
+  #chart;
   #output = null;
 
   constructor(model, id, actions) {
@@ -21,6 +24,7 @@ export class Details {
     this.id = id;
     this.why = el("p", { class: "why" });
     this.facts = el("dl", { class: "facts" });
+    this.lockFacts = el("dl", { class: "facts" });
     this.remedy = el("p", { class: "sub" });
     this.advice = el("section", { hidden: true });
     this.runs = el("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Last runs" });
@@ -29,10 +33,12 @@ export class Details {
     this.pause = button("pause", "Pause…", "quiet");
     this.cancel = button("cancel", "Cancel…", "quiet");
     this.release = button("release", "Release lock…", "quiet");
+    const { runs, usualMs } = model.indexers.get(id);
+    this.#chart = durations(runs, usualMs);
     this.parts = [el("div", {}, this.why, this.remedy), this.#lastOutput(actions),
       el("div", { class: "dialog-actions" }, this.trigger, this.pause, this.cancel, this.release),
       this.facts, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
-      this.advice, this.#drawCharts()];
+      this.advice, this.#chart.node, el("details", {}, el("summary", { text: "Lock details" }), this.lockFacts)];
     this.draw();
     this.#verdicts();
   }
@@ -41,7 +47,7 @@ export class Details {
     const run = this.model.indexers.get(this.id).runs[0];
     if (!run) return el("p", { class: "muted", text: "No run is recorded." });
     this.#output = new Output(run, () => !run.outcome, (then) => actions.askToken(then));
-    const link = el("a", { href: toRun(run), text: `run started at ${moment(run.start)} on ${run.node}` });
+    const link = el("a", { href: toRun(run), text: `run started at ${dateAndTime(run.start)} on ${run.node}` });
     return el("section", {}, el("h3", {}, "Output of the ", link), this.#output.node);
   }
 
@@ -50,7 +56,8 @@ export class Details {
     const indexer = this.model.indexers.get(this.id);
     this.tick();
     this.runs.replaceChildren(runsTable(indexer.runs, this.model.now()));
-    this.trigger.hidden = this.pause.hidden = indexer.removed;
+    this.trigger.hidden = !canTrigger(indexer);
+    this.pause.hidden = indexer.removed;
     this.cancel.hidden = !canCancel(indexer);
     this.release.hidden = !indexer.lock?.held;
     this.pause.textContent = indexer.lock?.paused ? "Resume" : "Pause…";
@@ -61,11 +68,8 @@ export class Details {
     this.#output?.tick();
     say(this.why, problemLines(indexer));
     say(this.remedy, indexer.problems.map((problem) => problem.remedy).join(" · "));
-    const facts = this.#facts(indexer);
-    const key = JSON.stringify(facts);
-    if (this.facts.dataset.key === key) return;
-    this.facts.dataset.key = key;
-    this.facts.replaceChildren(...facts.flatMap(([name, text]) => [el("dt", { text: name }), el("dd", { "data-fact": name, text })]));
+    drawFacts(this.facts, this.#facts(indexer));
+    drawFacts(this.lockFacts, this.#lockFacts(indexer));
   }
 
   #facts(indexer) {
@@ -76,14 +80,21 @@ export class Details {
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
       ...(indexer.removed ? [["Removed", "The job is no longer in the configuration. It is listed until this run ends."]] : []),
       ["Command", lock?.command === "" ? "none" : (lock?.command ?? "hidden until you enter the token")],
-      ...(lock?.lastRun && !lock.lastRun.scope ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
-      ...(lock?.held ? [["Lock holder", holder(lock)], ["Lease", alive(indexer, now)]] : []),
-      ...(intoRun(indexer, now) !== null ? [["Progress", progress(indexer, now)]] : []),
-      ...this.#waits(indexer),
-      ["Skips in 24 h", indexer.lastSkip ? `${skipsToday(indexer)}, last at ${moment(at(indexer.lastSkip.at))} on ${indexer.lastSkip.node}: ${whySkipped(judged(indexer.lastSkip, this.model))}.` : "none"],
-      ...(indexer.usualMs ? [["Usual duration", `${length(indexer.usualMs)} (median of recent successful runs)`]] : []),
-      ["Settings", `ttl ${length(indexer.ttlMs)}, heartbeat ${length(indexer.heartbeatMs)}, minInterval ${length(indexer.minIntervalMs)}, when busy: ${indexer.whenBusy}${indexer.groups.length ? `, group ${indexer.groups.join(", ")}` : ""}`],
+      ...(indexer.removed ? [] : [["Schedule", scheduleText(indexer)], ["Timeout", length(indexer.timeoutMs)]]),
       ...extras(indexer),
+      ...(lock?.startable === false && !indexer.removed ? [["Triggers", NOT_STARTABLE]] : []),
+      ...(lock?.lastRun && !lock.lastRun.scope ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
+      ...this.#waits(indexer),
+      ...(indexer.usualMs ? [["Usual duration", `${length(indexer.usualMs)} (median of recent successful runs)`]] : []),
+      ...(indexer.groups.length ? [["Group", indexer.groups.join(", ")]] : []),
+    ];
+  }
+
+  #lockFacts(indexer) {
+    return [
+      ...(indexer.lock?.held ? [["Lock holder", holder(indexer.lock)], ["Lease", alive(indexer, Date.now())]] : []),
+      ["Skips in 24 h", indexer.lastSkip ? `${skipsToday(indexer)}, last at ${moment(at(indexer.lastSkip.at))} on ${indexer.lastSkip.node}: ${whySkipped(judged(indexer.lastSkip, this.model))}.` : "none"],
+      ["Settings", `ttl ${length(indexer.ttlMs)}, heartbeat ${length(indexer.heartbeatMs)}, minInterval ${length(indexer.minIntervalMs)}, whenBusy ${indexer.whenBusy}`],
     ];
   }
 
@@ -92,13 +103,6 @@ export class Details {
     const others = waiters(indexer, this.model).map((other) => other.id);
     const all = [...own, ...others].join("; ");
     return all ? [["Waiting", all]] : [];
-  }
-
-  #drawCharts() {
-    const indexer = this.model.indexers.get(this.id);
-    const hoursFrom = this.model.hoursFrom + (indexer.moved ?? 0) * 3600000;
-    this.#charts = [durations(indexer.runs, indexer.usualMs), skipBars(indexer.skips, hoursFrom)];
-    return el("div", { class: "charts" }, ...this.#charts.map((chart) => chart.node));
   }
 
   async #verdicts() {
@@ -111,8 +115,15 @@ export class Details {
 
   close() {
     this.#output?.close();
-    for (const chart of this.#charts) chart.destroy();
+    this.#chart.destroy();
   }
+}
+
+function drawFacts(list, facts) {
+  const key = JSON.stringify(facts);
+  if (list.dataset.key === key) return;
+  list.dataset.key = key;
+  list.replaceChildren(...facts.flatMap(([name, text]) => [el("dt", { text: name }), el("dd", { "data-fact": name, text })]));
 }
 
 function holder(lock) {
@@ -130,18 +141,11 @@ function alive(indexer, now) {
   return `${indexer.lock.holder ? `renewed ${renewed}; ` : ""}expires in ${left(rest)}`;
 }
 
-function progress(indexer, now) {
-  const into = intoRun(indexer, now);
-  if (!indexer.usualMs || into > indexer.usualMs) return `${whole(into)} so far`;
-  const share = Math.round((into / indexer.usualMs) * 100);
-  return `${whole(into)} so far, ${share} % of its usual duration`;
-}
-
 const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", reindexes: "Reindexes", nextScheduledAt: "Next scheduled" };
 
 function extras(indexer) {
   const all = { ...indexer.lock };
   if (String(all.reindexes) === indexer.id) delete all.reindexes;
   return Object.entries(EXTRAS).filter(([field]) => all[field] !== null && all[field] !== undefined && String(all[field]) !== "")
-    .map(([field, name]) => [name, field.endsWith("At") ? moment(at(all[field])) : local(Array.isArray(all[field]) ? all[field].join(", ") : all[field])]);
+    .map(([field, name]) => [name, field.endsWith("At") ? dateAndTime(at(all[field])) : local(Array.isArray(all[field]) ? all[field].join(", ") : all[field])]);
 }

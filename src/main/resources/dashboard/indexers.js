@@ -3,7 +3,8 @@ import { byId, say } from "./dom.js";
 import { Row } from "./row.js";
 import { has, rank, state } from "./state.js";
 
-const AT_LEAST = 12;
+const AT_LEAST = 40;
+const FILTER_ABOVE = 12;
 const names = new Intl.Collator();
 
 export class Indexers {
@@ -38,9 +39,9 @@ export class Indexers {
     const words = byId("filter").value.trim().toLowerCase();
     const ranks = new Map([...this.model.indexers.values()].map((indexer) => [indexer, rank(indexer)]));
     const fitting = [...ranks.keys()].filter((indexer) => text(indexer).includes(words)).sort((a, b) => ranks.get(a) - ranks.get(b) || names.compare(a.id, b.id));
-    const busy = fitting.filter((indexer) => indexer.problems.length || state(indexer) !== "idle").length;
+    const busy = fitting.filter((indexer) => indexer.problems.length || !["ok", "idle"].includes(state(indexer))).length;
     const chosen = this.#whole || words ? fitting : fitting.slice(0, Math.max(AT_LEAST, busy));
-    byId("filter").hidden = this.model.indexers.size <= AT_LEAST;
+    byId("filter").hidden = this.model.indexers.size <= FILTER_ABOVE;
     byId("more").hidden = chosen.length === fitting.length;
     say(byId("more"), `Show all ${fitting.length} jobs`);
     byId("no-rows").hidden = fitting.length > 0 || this.model.indexers.size === 0;

@@ -1,8 +1,12 @@
 /* What an event alone does not tell: whether the holder it names was still alive. Pure. */
 import { at } from "./times.js";
 
-/** The event; a skip gets `silentSince` when its holder renewed no more, and `holderLost` when its run was never ended. */
+/** The event; the end of a run gets the cause of a lost lock. A skip gets `silentSince` when its holder renewed no more, and `holderLost` when its run was never ended. */
 export function judged(event, model) {
+  if (event.event === "released") {
+    const { lost, cancelledBy } = model.runs.get(event.runId) ?? {};
+    return { ...event, lost, cancelledBy };
+  }
   if (event.event !== "skipped" || event.reason !== "held" || !event.holder) return event;
   const time = at(event.at);
   const run = runThen(model, event, time);

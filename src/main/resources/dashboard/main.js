@@ -2,17 +2,17 @@
 import { byId, say } from "./dom.js";
 import * as ask from "./api.js";
 import { Actions } from "./actions.js";
-import { drawAdvice, takeVerdicts } from "./advice.js";
+import { takeVerdicts } from "./advice.js";
 import { Connection } from "./connection.js";
-import { Feed } from "./feed.js";
 import { Indexers } from "./indexers.js";
+import { judged } from "./judge.js";
 import { Model } from "./model.js";
 import { Navigation } from "./navigation.js";
-import { Past } from "./past.js";
 import { drawProblems } from "./problems.js";
 import { programs } from "./programs.js";
 import { announce } from "./say.js";
 import { servers } from "./servers.js";
+import { deploymentText } from "./state.js";
 import { stores } from "./stores.js";
 import { EventStream } from "./stream.js";
 import { Timeline } from "./timeline.js";
@@ -29,9 +29,7 @@ const connection = new Connection(model);
 const actions = new Actions(model, () => look());
 const act = (name, id) => actions.act(name, id);
 const indexers = new Indexers(model, act);
-const feed = new Feed(model);
 const timeline = new Timeline(model);
-const past = new Past(model, timeline);
 const navigation = new Navigation(model, timeline, actions);
 
 const changed = new Set();
@@ -50,7 +48,6 @@ async function load() {
     showUser(overview.user);
     model.overview(overview);
     model.past(recent.events);
-    model.events = recent.events;
     const [status, locks] = await Promise.all([ask.status(), ask.locks()]);
     model.status(status);
     model.locks(locks);
@@ -75,7 +72,7 @@ function showUser(user) {
 async function loadVerdicts() {
   const answer = await ask.contention().catch(() => null);
   takeVerdicts(model, answer);
-  drawAdvice(model);
+  later();
 }
 
 async function look() {
@@ -100,8 +97,7 @@ function heard(event) {
     return;
   }
   model.event(event);
-  feed.add(event);
-  announce(event);
+  announce(judged(event, model));
   const unsuccessful = event.event === "released" && event.outcome !== "succeeded";
   if (unsuccessful || event.scope || event.event.startsWith("store-")) refreshSoon();
   if (event.indexer) changed.add(event.indexer);
@@ -124,7 +120,7 @@ function draw() {
   navigation.draw(changed);
   changed.clear();
   indexers.arrange();
-  feed.draw();
+  say(byId("deployment"), deploymentText(model));
   servers(model);
   stores(model);
   programs(model);
@@ -138,8 +134,6 @@ function drawPictures() {
 }
 
 function drawAll() {
-  past.offer();
-  feed.all();
   indexers.draw();
   indexers.arrange();
   draw();
@@ -165,7 +159,6 @@ const stream = new EventStream(heard, (state, detail) => {
   if (state === "token") actions.askToken();
 });
 
-byId("past-when").value = forInput(Date.now() - 5 * 60000);
 setInterval(tick, 1000);
 setInterval(look, STATUS_EVERY_MS);
 setInterval(loadLocks, LOCKS_EVERY_MS);

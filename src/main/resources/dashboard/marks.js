@@ -1,7 +1,7 @@
 /* The small picture of a row: how the last runs went. It says in words what it shows. */
 import { svg } from "./dom.js";
 import { kind, outcome } from "./words.js";
-import { length, minute } from "./times.js";
+import { length, moment } from "./times.js";
 
 const SHOWN = 16;
 const W = 9;
@@ -19,7 +19,7 @@ function cell(run, x) {
   const sort = kind(run);
   const top = sort === "succeeded" ? 4 : 0;
   const bar = svg("rect", { x, y: top, width: W - 2, height: H - top, rx: 1.5, class: `mark-${sort}` },
-    svg("title", { text: `${minute(run.start)}: ${outcome(run)}${Number.isFinite(run.durationMs) ? `, ${length(run.durationMs)}` : ""} on ${run.node}` }));
+    svg("title", { text: `${moment(run.start)}: ${outcome(run)}${Number.isFinite(run.durationMs) ? `, ${length(run.durationMs)}` : ""} on ${run.node}` }));
   if (sort === "succeeded" || sort === "running") return [bar];
   return [bar, svg("path", { class: "mark-cross", d: `M${x + 1.2} 5.5l4.6 5m0 -5l-4.6 5` })];
 }

@@ -3,13 +3,11 @@ import { at } from "./times.js";
 import { closeFollowed, fold, foldStored } from "./runs.js";
 
 const MOST_RUNS = 30000;
-const MOST_EVENTS = 200;
 const STRIP = 20;
 
 export class Model {
   indexers = new Map();
   runs = new Map();
-  events = [];
   stores = new Map();
   sights = new Map(); // store → node → the event of its last turn
   nodes = new Map(); // node → when it was last heard of
@@ -111,8 +109,6 @@ export class Model {
 
   /** Takes in one event as it comes; true when it is news. */
   event(event) {
-    this.events.unshift(event);
-    this.events.length = Math.min(this.events.length, MOST_EVENTS);
     this.#store(event);
     this.#node(event);
     const run = fold(this.runs, event);

@@ -1,7 +1,8 @@
 /* Renders the problems that the node reports. The page has no health rules of its own. */
+import { drawAdvice } from "./advice.js";
 import { el, required, say } from "./dom.js";
 import { jobLink, toRun } from "./links.js";
-import { at, minute } from "./times.js";
+import { at, dateAndTime, moment } from "./times.js";
 
 /**
  * @typedef {object} Problem
@@ -20,8 +21,8 @@ import { at, minute } from "./times.js";
 
 /** @typedef {(action: "silence" | "end-silence", subject: string) => void} Act */
 
-/** On a phone, the folded list has only headlines, which leaves room for jobs on the first screen. */
 const phone = matchMedia("(max-width: 40rem)");
+/** The folded list has only this many headlines, which leaves room for jobs on the first screen. */
 const UNFOLDED = 5;
 const UNFOLDED_ON_PHONE = 3;
 let drawn = "";
@@ -36,18 +37,20 @@ export function problemText(problem) {
 }
 
 /**
- * Lists the problems, the critical ones first and the silenced ones last.
+ * Lists the problems, the critical ones first. Remedies, silenced problems and recommendations are folded away.
  * @param {{problems: Problem[], indexers: Map<string, unknown>}} model
  * @param {Act} act
  */
 export function drawProblems(model, act) {
-  const key = JSON.stringify([model.problems, phone.matches, expanded]);
+  const recommendations = drawAdvice(model);
+  const key = JSON.stringify([model.problems, recommendations, phone.matches, expanded]);
   if (key === drawn) return;
   drawn = key;
   const list = required("attention-list");
   const focused = list.contains(document.activeElement) ? document.activeElement?.getAttribute("data-key") : null;
   const problems = [...model.problems].sort((one, other) => rank(one) - rank(other));
-  const folded = problems.slice(phone.matches ? UNFOLDED_ON_PHONE : UNFOLDED);
+  const unfolded = phone.matches ? UNFOLDED_ON_PHONE : UNFOLDED;
+  const folded = problems.filter((problem, place) => problem.silencedUntil || place >= unfolded);
   const items = problems.map((problem) => {
     const node = item(problem, model.indexers.has(problem.subject), act);
     node.hidden = !expanded && folded.includes(problem);
@@ -55,12 +58,16 @@ export function drawProblems(model, act) {
   });
   list.replaceChildren(...items);
   list.classList.toggle("folded", !expanded);
-  if (focused) [...list.querySelectorAll("button")].find((button) => button.dataset.key === focused)?.focus();
+  required("advice-list").hidden = !expanded || recommendations === 0;
 
   const toggle = required("more-problems");
-  toggle.hidden = phone.matches ? problems.length === 0 : folded.length === 0;
+  toggle.hidden = problems.length + recommendations === 0;
+  if (focused) {
+    const button = [...list.querySelectorAll("button")].find(({ dataset }) => dataset.key === focused);
+    (button?.checkVisibility() ? button : toggle).focus();
+  }
   toggle.setAttribute("aria-expanded", String(expanded));
-  say(toggle, expanded ? "Show less" : foldedText(folded));
+  say(toggle, expanded ? "Show less" : foldedText(folded, recommendations));
   toggle.onclick = () => {
     expanded = !expanded;
     drawProblems(model, act);
@@ -73,10 +80,24 @@ function rank({ silencedUntil, severity }) {
   return (silencedUntil ? 2 : 0) + (severity === "critical" ? 0 : 1);
 }
 
-/** @param {Problem[]} folded */
-function foldedText(folded) {
-  if (folded.length === 0) return "Show details";
-  return `${folded.length} more: ${folded.map(({ subject, kind }) => `${subject} (${kind})`).join(", ")}`;
+/**
+ * @param {Problem[]} folded
+ * @param {number} recommendations
+ */
+function foldedText(folded, recommendations) {
+  const open = folded.filter(({ silencedUntil }) => !silencedUntil);
+  const silenced = folded.filter(({ silencedUntil }) => silencedUntil);
+  const parts = [
+    open.length > 0 && `${open.length} more: ${names(open)}`,
+    silenced.length > 0 && `${silenced.length} silenced: ${names(silenced)}`,
+    recommendations > 0 && `${recommendations} ${recommendations === 1 ? "recommendation" : "recommendations"}`,
+  ];
+  return parts.filter(Boolean).join(" · ") || "Show details";
+}
+
+/** @param {Problem[]} problems */
+function names(problems) {
+  return problems.map(({ subject, kind }) => `${subject} (${kind})`).join(", ");
 }
 
 /**
@@ -88,7 +109,7 @@ function item(problem, isJob, act) {
   const { kind, severity, subject, since, remedy, runId } = problem;
   const text = problemText(problem);
   const headline = isJob && text.startsWith(subject) ? [jobLink(subject), text.slice(subject.length)] : [text];
-  const label = `${severity} · ${kind}${since ? ` since ${minute(at(since))}` : ""}`;
+  const label = `${severity} · ${kind}${since ? ` since ${moment(at(since))}` : ""}`;
   const tone = severity === "critical" ? "bad" : "warn";
   const runLink = runId ? el("a", { class: "problem-run", href: toRun({ indexer: subject, runId }), text: "View run" }) : null;
   return el(
@@ -96,8 +117,8 @@ function item(problem, isJob, act) {
     { "data-tone": problem.silencedUntil ? "dim" : tone, "data-kind": kind, "data-subject": subject },
     el("span", { class: "problem-text" }, ...headline),
     el("span", { class: "sub problem-label", text: label }),
-    el("span", { class: "sub problem-remedy", text: remedy }),
     el("span", { class: "problem-actions" }, runLink, silenceButton(problem, act)),
+    el("span", { class: "sub problem-remedy", text: remedy }),
     silenceNote(problem),
   );
 }
@@ -121,5 +142,5 @@ function silenceButton({ kind, subject, silencedUntil }, act) {
 function silenceNote({ silencedUntil, silencedBy, silenceReason }) {
   if (!silencedUntil) return null;
   const reason = silenceReason ? `: ${silenceReason}` : "";
-  return el("div", { class: "sub silence", text: `Silenced until ${minute(at(silencedUntil))} by ${silencedBy}${reason}` });
+  return el("div", { class: "sub silence", text: `Silenced until ${dateAndTime(at(silencedUntil))} by ${silencedBy}${reason}` });
 }

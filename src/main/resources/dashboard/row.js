@@ -1,49 +1,49 @@
-/* One indexer's row. Rebuilds only the parts whose content has changed; what moves touches two texts and a bar. */
+/* One indexer's row. Rebuilds only the parts whose content has changed. */
 import { el, mark, say } from "./dom.js";
 import { canCancel } from "./cancel.js";
 import { jobLink } from "./links.js";
-import { has, intoRun, state, stateWords } from "./state.js";
+import { scheduleText } from "./schedule.js";
+import { state, stateWords } from "./state.js";
 import { strip } from "./marks.js";
-import { at, length, minute, whole } from "./times.js";
+import { at, moment } from "./times.js";
+import { outcome } from "./words.js";
 
 export class Row {
   #drawn = {};
 
-  /** `act(name, id)`: trigger · pause · cancel */
+  /** `act(name, id)`: pause (which also resumes) · cancel */
   constructor(indexer, act) {
     this.id = indexer.id;
     this.visible = true;
     const cell = (name, label, ...children) => el("div", { role: "cell", class: `cell cell-${name}`, "data-label": label }, ...children);
     this.badge = el("span", { class: "badge" });
-    this.sub = el("div", { class: "sub" });
+    this.sub = el("span", { class: "sub" });
     this.tags = el("span", { class: "tags" });
-    this.progress = el("span", { class: "num" });
-    this.progressBar = bar();
+    this.schedule = el("span");
+    this.next = el("span", { class: "sub" });
     this.strip = el("div");
-    this.usual = el("div", { class: "sub" });
-    this.pauseButton = el("button", { type: "button", class: "quiet", onclick: () => act("pause", this.id) });
-    this.triggerButton = el("button", { type: "button", class: "quiet", "aria-label": `Trigger ${indexer.id}`, onclick: () => act("trigger", this.id), text: "Trigger" });
+    this.resumeButton = el("button", { type: "button", class: "quiet", "aria-label": `Resume ${indexer.id}`, onclick: () => act("pause", this.id), text: "Resume" });
     this.cancelButton = el("button", { type: "button", class: "quiet", "aria-label": `Cancel ${indexer.id}`, onclick: () => act("cancel", this.id), text: "Cancel" });
     this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id },
-      cell("name", "Job",
-        jobLink(indexer.id, { class: "name" }),
-        el("div", { class: "sub", text: indexer.groups.length ? `group ${indexer.groups.join(", ")}` : "" })),
+      cell("name", "Job", jobLink(indexer.id, { class: "name" })),
       cell("state", "State", this.badge, this.tags, this.sub),
-      cell("progress", "Progress", this.progress, this.progressBar.track),
-      cell("runs", "Last runs", this.strip, this.usual),
-      cell("actions", "Actions", el("div", { class: "row-actions" }, this.cancelButton, this.triggerButton, this.pauseButton)));
+      cell("schedule", "Schedule", this.schedule, this.next),
+      cell("runs", "Last runs", this.strip),
+      cell("actions", "Actions", el("div", { class: "row-actions" }, this.cancelButton, this.resumeButton)));
   }
 
   /** All of it, where it has changed. */
   draw(indexer, model) {
     this.tick(indexer, model);
-    this.#once("strip", indexer.runs.map((run) => run.runId + run.outcome).join() , () => this.strip.replaceChildren(strip(indexer.runs)));
-    say(this.usual, indexer.usualMs === null || indexer.usualMs === undefined ? "" : `usually ${length(indexer.usualMs)}`);
+    this.#once("strip", indexer.runs.map((run) => run.runId + outcome(run)).join(), () => this.strip.replaceChildren(strip(indexer.runs)));
+    const last = indexer.runs[0];
+    // The benchmark measures with this how soon an event becomes visible.
+    mark(this.node, "data-changed-at", last ? last.end ?? last.start : null);
+    const next = at(indexer.lock?.nextScheduledAt);
+    say(this.schedule, indexer.removed ? "" : scheduleText(indexer));
+    say(this.next, Number.isFinite(next) ? `next ${moment(next)}` : "");
     this.cancelButton.hidden = !canCancel(indexer);
-    this.triggerButton.hidden = this.pauseButton.hidden = indexer.removed;
-    const paused = Boolean(indexer.lock?.paused);
-    say(this.pauseButton, paused ? "Resume" : "Pause");
-    mark(this.pauseButton, "aria-label", `${paused ? "Resume" : "Pause"} ${indexer.id}`);
+    this.resumeButton.hidden = indexer.removed || !indexer.lock?.paused;
   }
 
   /** What moves by itself. */
@@ -54,22 +54,12 @@ export class Row {
     mark(this.badge, "data-state", present);
     const [badge, sub] = stateWords(indexer, model, now);
     say(this.badge, badge);
-    say(this.sub, [sub, ...plans(indexer)].filter(Boolean).join(" · "));
+    const backlog = indexer.lock?.backlog;
+    say(this.sub, [sub, Number.isFinite(backlog) && `backlog ${backlog}`].filter(Boolean).join(" · "));
     // The list of problems has the details, so the row only names their kinds.
     const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
     if (indexer.removed) tags.unshift("removed from the configuration");
     this.#once("tags", tags.join(), () => this.tags.replaceChildren(...tags.map((text) => el("span", { class: "tag", text }))));
-    this.#progress(indexer, now);
-  }
-
-  #progress(indexer, now) {
-    const into = intoRun(indexer, now);
-    const usual = indexer.usualMs;
-    if (into === null) say(this.progress, "–");
-    else if (!usual || into > usual) say(this.progress, `${whole(into)} so far`);
-    else say(this.progress, `${whole(into)} · ${Math.round((into / usual) * 100)} %`);
-    this.progressBar.show(into === null || !usual ? null : into / usual, has(indexer, "hung") ? "bad" : "",
-      `progress of ${indexer.id} relative to its usual duration`, usual ? `${length(into ?? 0)} of about ${length(usual)}` : "");
   }
 
   #once(part, key, draw) {
@@ -77,28 +67,4 @@ export class Row {
     this.#drawn[part] = key;
     draw();
   }
-}
-
-function bar() {
-  const fill = el("div", { class: "bar-fill" });
-  const track = el("div", { class: "bar", role: "progressbar", "aria-valuemin": 0, "aria-valuemax": 100 }, fill);
-  track.hidden = true;
-  return { track, show: (share, tone, label, words) => show(track, fill, share, tone, label, words) };
-}
-
-function show(track, fill, share, tone, label, words) {
-  if (track.hidden !== (share === null)) track.hidden = share === null;
-  if (share === null) return;
-  const part = Math.max(0, Math.min(1, share));
-  fill.style.transform = `scaleX(${part.toFixed(3)})`;
-  mark(fill, "data-tone", tone || null);
-  mark(track, "aria-label", label);
-  mark(track, "aria-valuenow", Math.round(part * 100));
-  mark(track, "aria-valuetext", words);
-}
-
-function plans(indexer) {
-  const count = indexer.lock?.backlog;
-  const next = at(indexer.lock?.nextScheduledAt);
-  return [Number.isFinite(count) && `backlog ${count}`, Number.isFinite(next) && `next ${minute(next)}`];
 }

@@ -7,6 +7,7 @@ import { Output } from "./output.js";
 import { fold } from "./runs.js";
 import { runName } from "./scope.js";
 import { dateAndTime, length, whole } from "./times.js";
+import { token } from "./token.js";
 import { kind, outcome, whyStarted } from "./words.js";
 
 /**
@@ -19,6 +20,7 @@ import { kind, outcome, whyStarted } from "./words.js";
  * @property {string | null} outcome
  * @property {number | null} [exitCode]
  * @property {number} [durationMs]
+ * @property {string | null} [detail]
  * @property {string} [source]
  * @property {string | null} [triggerId]
  * @property {string} [scope]
@@ -37,6 +39,10 @@ export class RunPage {
   /** @type {string | null | undefined} */
   #outcomeOfEvents;
   #phase = "";
+  /** @type {string | undefined} the token with which the error line was requested */
+  #errorLineToken;
+  #errorLine = "";
+  #reason = el("p", { class: "why run-reason" });
   #closed = false;
   #body = el("div", { class: "run-body" }, el("p", { class: "muted", text: "Loading…" }));
   #events = el("ol", { class: "moments" });
@@ -103,6 +109,7 @@ export class RunPage {
     say(this.heading, `Run of ${runName(run)}`);
     const facts = [...this.#facts].map(([name, value]) => el("div", {}, el("dt", { text: name }), value));
     this.#body.replaceChildren(
+      this.#reason,
       el("dl", { class: "panel run-facts" }, ...facts),
       el("section", { class: "panel" }, el("h3", { text: "Output" }), this.#output.node),
       el("section", { class: "panel" }, el("h3", { text: "Events during the run" }), this.#events),
@@ -137,6 +144,23 @@ export class RunPage {
     if (this.#phase && this.#phase !== phase) this.#output.reload();
     this.#phase = phase;
     this.#output.tick();
+    if (kind(run) === "failed") this.#drawReason(run);
+  }
+
+  /**
+   * Shows the line that `status` shows. The job's ledger has it for the latest failure; otherwise the node picks it from the output.
+   * @param {Run} run
+   */
+  async #drawReason(run) {
+    const last = this.model.indexers.get(run.indexer)?.lock?.lastRun;
+    const stored = last?.failingRun === run.runId ? last.error : null;
+    const known = stored ?? run.detail;
+    if (!known && (token.fromProxy || token.get()) && this.#errorLineToken !== token.get()) {
+      this.#errorLineToken = token.get();
+      // The output section reports a failure of the same request.
+      this.#errorLine = (await ask.output(run).catch(() => ({}))).errorLine ?? "";
+    }
+    say(this.#reason, known || this.#errorLine);
   }
 
   /**

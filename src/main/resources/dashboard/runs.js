@@ -3,6 +3,7 @@ import { at } from "./times.js";
 
 /** Takes an event into `runs` (by run id); gives the run it changed, or null. */
 export function fold(runs, event) {
+  if (event.event === "lock-revoked") cancelled(runs, event);
   if (typeof event.runId !== "string" || !event.runId) return null;
   const time = at(event.at);
   const run = runs.get(event.runId) ?? { runId: event.runId, indexer: event.indexer, start: NaN, end: null, outcome: null, stores: [] };
@@ -17,6 +18,12 @@ export function fold(runs, event) {
   run.fence = event.fence ?? run.fence;
   run.triggerId = event.triggerId ?? run.triggerId;
   return run;
+}
+
+/** The owner token ends with the run's id. */
+function cancelled(runs, { holderOwner, by }) {
+  const run = runs.get(String(holderOwner).split(":").at(-1));
+  if (run) run.cancelledBy = by;
 }
 
 function won(runs, run, event, time) {

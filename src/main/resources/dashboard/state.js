@@ -1,6 +1,6 @@
 /* How an indexer stands, from what is known of it. Pure. */
 import { problemText } from "./problems.js";
-import { ago, left, whole } from "./times.js";
+import { ago, left, length, whole } from "./times.js";
 import { outcome, revoked } from "./words.js";
 
 const ORDER = ["silent", "revoked", "unknown", "foreign", "locked", "running", "waiting", "paused", "failed", "idle"];
@@ -11,15 +11,35 @@ export function leaseLeft(indexer, now = Date.now()) {
   return lock?.held && Number.isFinite(lock.remainingMs) ? lock.remainingMs - (now - lock.lookedAt) : null;
 }
 
-/** running · locked (not by the job's own run) · silent (held, but not renewed in time) · foreign · revoked · unknown · waiting · failed · paused · idle */
+/** Whether a deployment holds the job's lock, or is waiting for it. */
+const awaitsDeployment = ({ lock }) => Boolean(lock?.blockedBy?.startsWith("exec --all"));
+
+/** The banner that stands for a deployment, in place of a state of every job. Empty if there is none. */
+export function deploymentText(model) {
+  const job = [...model.indexers.values()].find(awaitsDeployment);
+  if (!job) return "";
+  const unresponsive = job.lock.alive === false ? " It has stopped sending heartbeats, so its locks will expire." : "";
+  return `Deployment in progress: ${job.lock.blockedBy}. No job starts until it ends.${unresponsive}`;
+}
+
+/**
+ * running · locked (not by the job's own run) · silent (held, but not renewed in time) · foreign · revoked · unknown · waiting · failed ·
+ * paused · ok (the last run succeeded) · idle
+ */
 export function state(indexer) {
   const lock = indexer.lock;
-  if (lock?.held) return heldState(indexer);
+  if (lock?.held && !awaitsDeployment(indexer)) return heldState(indexer);
   if (lock && lock.held === null) return "unknown";
   if (lock?.paused) return "paused";
-  if (lock?.state === "waiting" || indexer.queued.length) return "waiting";
-  return lock?.state === "failing" || has(indexer, "overdue") ? "failed" : "idle";
+  if (lock?.state === "waiting" || lock?.waiting || indexer.queued.length) return "waiting";
+  if (isFailing(indexer) || has(indexer, "overdue")) return "failed";
+  return indexer.runs[0]?.outcome === "succeeded" && indexer.problems.length === 0 ? "ok" : "idle";
 }
+
+const isFailing = (indexer) => indexer.lock?.state === "failing" || has(indexer, "failing");
+
+/** Whether a trigger could start the job. */
+export const canTrigger = (indexer) => !indexer.removed && indexer.lock?.startable !== false;
 
 function heldState(indexer) {
   if (!indexer.lock.holder) return revoked(indexer.lock.holderOwner) ? "revoked" : "foreign";
@@ -40,7 +60,7 @@ export function intoRun(indexer, now = Date.now()) {
 }
 
 /** What is wrong comes first, also while it is tried again. */
-export const rank = (indexer) => (indexer.problems.length ? -1 : ORDER.indexOf(state(indexer)));
+export const rank = (indexer) => (indexer.problems.length ? -1 : ORDER.indexOf(state(indexer).replace("ok", "idle")));
 
 /** Whether the node reports a problem of this kind for the job. */
 export const has = (indexer, kind) => indexer.problems.some((problem) => problem.kind === kind);
@@ -48,14 +68,14 @@ export const has = (indexer, kind) => indexer.problems.some((problem) => problem
 /** The job's problems, one per line. */
 export const problemLines = (indexer) => indexer.problems.map(problemText).join("\n");
 
-/** [badge, the line below it] */
+/** [badge, the text beside it] */
 export function stateWords(indexer, model, now = Date.now()) {
   const serverNow = model.now();
   const lock = indexer.lock;
   const last = indexer.runs[0];
   switch (state(indexer)) {
     case "running": if (lock.unanswered) return [`running on ${lock.holder}`, "all lock stores are down"];
-      return [`running on ${lock.holder}`, `lease renewed ${within(renewedAgo(indexer, now))}`];
+      return [`running on ${lock.holder}`, progress(indexer, now)];
     case "locked": return ["locked", `by ${lock.blockedBy}${lock.waiting || indexer.queued.length ? "; a run is queued" : ""}`];
     case "silent": return [`held by ${lock.holder}`, leaseLeft(indexer, now) > 0
       ? `no heartbeat for ${whole(renewedAgo(indexer, now))}; the lock expires in ${left(leaseLeft(indexer, now))}` : "the lease has expired; another node may take over"];
@@ -64,8 +84,8 @@ export function stateWords(indexer, model, now = Date.now()) {
     case "unknown": return ["unknown", last ? `${last.outcome ? `last run on ${last.node}: ${outcome(last)}` : `${last.node} started a run`}, ${ago(serverNow - (last.end ?? last.start))}` : "all lock stores are down"];
     case "waiting": return ["waiting", waitingFor(indexer, model)];
     case "paused": return ["paused", pausedBy(lock.paused, now - lock.lookedAt)];
-    case "failed": return [lock.state === "failing" ? "failing" : "overdue", lastRunWords(last, serverNow)];
-    default: return ["idle", lastRunWords(last, serverNow)];
+    case "failed": return [isFailing(indexer) ? "failing" : "overdue", lastRunWords(last, serverNow)];
+    default: return [state(indexer), lastRunWords(last, serverNow)];
   }
 }
 
@@ -74,13 +94,21 @@ function freeIn(indexer, now) {
   return rest === null ? "the lock is free when its holder has stopped" : `the lock is free in at most ${left(rest)}`;
 }
 
-const within = (ms) => (ms < 1500 ? "just now" : `${whole(ms)} ago`);
+function progress(indexer, now) {
+  const into = intoRun(indexer, now);
+  if (into === null) return "";
+  return `for ${whole(into)}${indexer.usualMs ? `, usually ${length(indexer.usualMs)}` : ""}`;
+}
 
-const lastRunWords = (run, now) => (run ? `last run ${ago(now - (run.end ?? run.start))} on ${run.node}` : "no recorded run");
+function lastRunWords(run, now) {
+  if (!run) return "no recorded run";
+  const result = ["lock-lost", "revoked", "interrupted"].includes(run.outcome) ? `: ${outcome(run)}` : "";
+  return `last run ${ago(now - (run.end ?? run.start))} on ${run.node}${result}`;
+}
 
 function waitingFor(indexer, model) {
+  if (awaitsDeployment(indexer) || indexer.queued.at(-1)?.reason === "deployment") return "for the deployment";
   if (indexer.lock?.blockedBy) return `for ${indexer.lock.blockedBy}`;
-  if (indexer.queued.at(-1)?.reason === "deployment") return "for a deployment";
   if (indexer.lock?.retryPending) return "for its retry";
   const busy = peers(indexer, model).find((other) => other.lock?.held);
   const group = indexer.groups.find((each) => model.groups.get(each)?.held);

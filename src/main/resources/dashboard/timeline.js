@@ -7,7 +7,7 @@ import { LAST_NIGHT, toRun } from "./links.js";
 import { fetchRunEvents } from "./runhistory.js";
 import { drawRunsTable } from "./runstable.js";
 import { runName } from "./scope.js";
-import { axisTimes, dayAndMinute, lastNight, length, moment } from "./times.js";
+import { axisTimes, dateAndTime, lastNight, length, moment } from "./times.js";
 import { mysqlOnly, outcome, whyStarted } from "./words.js";
 
 const HOUR = 3600000;
@@ -19,7 +19,6 @@ const FITTING = [HOUR / 6, HOUR, 3 * HOUR];
 
 export class Timeline {
   #fixed = null; // a stretch that was asked for; null: the last hours
-  #looked = null; // the moment that was asked for
   #plot = null;
   #bands = [];
   #boxes = [];
@@ -56,11 +55,6 @@ export class Timeline {
   #fitting(now) {
     const oldest = now - [...this.model.runs.values()].reduce((first, run) => Math.min(first, run.start), this.model.runs.size ? now : -Infinity);
     return FITTING.find((stretch) => stretch >= oldest) ?? FITTING.at(-1);
-  }
-
-  /** Shows a stretch around a moment. */
-  around(time) {
-    this.#show([time - HOUR / 2, time + HOUR / 2], time);
   }
 
   showNight() {
@@ -106,9 +100,8 @@ export class Timeline {
     this.draw();
   }
 
-  #show(stretch, looked = null) {
+  #show(stretch) {
     this.#fixed = stretch;
-    this.#looked = looked;
     byId("timeline-back").hidden = !stretch;
     this.#load();
     this.draw();
@@ -149,7 +142,7 @@ export class Timeline {
 
   #summarize(runs) {
     const [from, to] = this.range();
-    const period = this.#night || this.#fixed ? `${dayAndMinute(from)} to ${dayAndMinute(to)}. ` : "";
+    const period = this.#night || this.#fixed ? `${dateAndTime(from)} to ${dateAndTime(to)}. ` : "";
     const complete = this.#night && !this.#fixed && !this.#loading && !this.#gap;
     const sentences = [summary(runs), this.#gap, period && this.#caveat].filter(Boolean);
     say(byId("timeline-summary"), period + (this.#loading ? "Loading…" : sentences.join(" ")));
@@ -166,7 +159,7 @@ export class Timeline {
       axes: [{ ...axis, side: 0, size: AXIS_PX, values: axisTimes, space: 55 }, { show: false }],
       series: [{}, { show: true, paths: () => null, points: { show: false } }],
       hooks: {
-        draw: [(plot) => { this.#boxes = drawBands(plot, this.#bands, this.model, this.range(), this.#chosen, this.#looked); }],
+        draw: [(plot) => { this.#boxes = drawBands(plot, this.#bands, this.model, this.range(), this.#chosen); }],
         setSelect: [(plot) => this.#select(plot)],
         ready: [(plot) => {
           // Not uPlot's own hook, which also tells of cursors that nobody moved.

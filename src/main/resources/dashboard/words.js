@@ -47,7 +47,16 @@ export function skipShort(skip) {
 
 /** What a run's end is called, and how that was judged. */
 export function outcome(run) {
+  if (isCancelled(run)) {
+    // The ledger has the operator in its detail.
+    const by = run.outcome === "revoked" ? run.detail : run.cancelledBy;
+    return by ? `cancelled by ${by}` : "cancelled";
+  }
   return ending(run) + (typeof run.detail === "string" && run.detail ? ` (${run.detail})` : "");
+}
+
+function isCancelled({ outcome, lost, detail, cancelledBy }) {
+  return outcome === "revoked" || (outcome === "lock-lost" && (Boolean(cancelledBy) || [lost, detail].includes("revoked")));
 }
 
 function ending(run) {
@@ -55,7 +64,6 @@ function ending(run) {
   if (run.outcome === "failed" && run.exitCode) return `failed, exit code ${run.exitCode}`;
   if (run.outcome === "abandoned" && run.scope) return "died";
   if (run.outcome === "abandoned") return lastRenewed(run) === null ? "its node died" : `its node died at about ${moment(lastRenewed(run))}`;
-  if (run.outcome === "lock-lost" && run.lost === "revoked") return "stopped by an operator";
   return run.outcome.replace("-", " ");
 }
 
@@ -90,8 +98,10 @@ export function line(event) {
     case "queued": return ["", `${who} queued `, event.indexer, `: ${whyQueued(event)}`];
     case "released": return [event.outcome === "succeeded" ? "good" : "bad", `${who}: `, runName(event),
       ` ${outcome(event)} after ${length(event.durationMs)}`];
-    case "lock-lost": return ["bad", `${who} lost the lock of `, event.indexer, `: ${lossCause(event.cause)}`];
-    case "lock-revoked": return ["warn", `${event.by ?? "An operator"} revoked the lock of `, event.indexer, event.holder ? `, held by ${event.holder}` : ""];
+    case "lock-lost": return event.cause === "revoked"
+      ? ["warn", `${who} stops `, event.indexer, ": the run was cancelled"]
+      : ["bad", `${who} lost the lock of `, event.indexer, `: ${lossCause(event.cause)}`];
+    case "lock-revoked": return ["warn", `${event.by ?? "An operator"} ${event.holder ? "cancelled" : "revoked the lock of"} `, event.indexer, event.holder ? ` on ${event.holder}` : ""];
     case "store-down": return ["bad", `${who}: ${event.store} is down`, "", event.error ? `: ${local(event.error)}` : ""];
     case "store-up": return ["good", `${who}: ${event.store} is up again`, "", ""];
     case "trigger-rejected": return ["warn", `${who} rejected a trigger`, "", event.error ? `: ${event.error}` : ""];
@@ -119,5 +129,5 @@ export const mysqlOnly = (run) => Array.isArray(run.stores) && run.stores.length
 
 function lossCause(cause) {
   return { expired: "the lease expired while the server was frozen or overloaded", taken: "another holder has it", missing: "the store lost it",
-    revoked: "it was revoked", "stores-silent": "the lock stores were down for too long" }[cause] ?? cause;
+    "stores-silent": "the lock stores were down for too long" }[cause] ?? cause;
 }

@@ -141,6 +141,7 @@ Output:
     text: { type: string }
     unfinished: { type: string, description: What a running command has printed after its last newline. }
     silentMs: { type: [integer, "null"], format: int64, description: The time since the last output. }
+    errorLine: { type: string, description: "With after=0, the last line that names an error, or else the last line." }
 
 LastRun:
   type: object

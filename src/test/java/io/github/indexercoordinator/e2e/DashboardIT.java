@@ -19,10 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -84,11 +85,16 @@ final class DashboardIT {
         page.await("document.getElementById('details').open");
         page.press("Escape");
         page.await("!document.getElementById('details').open && document.activeElement.textContent === 'price'");
-        tabTo("document.activeElement.getAttribute('aria-label') === 'Trigger price'");
+        page.await("location.hash === ''");
+        page.press("Enter");
+        page.await("document.getElementById('details').open");
+        tabTo("document.activeElement.textContent === 'Trigger…'");
         page.press("Enter");
         page.awaitText("#ask-title", "Run price now?");
         page.press("Enter");
         page.awaitText(PRICE + " .badge", "running on web1");
+        page.press("Escape");
+        page.await("!document.getElementById('details').open");
         tabTo("document.activeElement.id === 'timeline'");
         page.press("ArrowRight");
         page.awaitText("#timeline-said", "price on web1");
@@ -210,9 +216,10 @@ final class DashboardIT {
         node.request("price", "t-1");
         node.request("price", "t-2");
         page.awaitText(PRICE + " .badge", "running on web1");
-        page.awaitText("#feed .what", "skipped price");
+        node.request("stock", "t-3");
+        node.command("stock").exit(0);
+        page.awaitText("[data-indexer=stock] .badge", "ok");
         page.click("#runs-table-box summary");
-        page.click("#feed-box summary");
         page.run(axe() + "; null");
         for (String scheme : List.of("light", "dark")) {
             page.prefer(scheme);
@@ -246,20 +253,21 @@ final class DashboardIT {
         page.awaitText(PRICE + " .badge", "running on web1");
         var unused = page.value(
                 "sent = '', real = fetch, fetch = (path, options) => (sent += JSON.stringify(options), real(path, options)), 0");
-        page.click(PRICE + " [aria-label='Pause price']");
+        page.click(PRICE + " .name");
+        page.click("#details .dialog-actions button:nth-child(2)");
         page.click("#ask form button");
         page.awaitText("#ask-title", "token");
         page.type("not-a-secret");
         page.press("Enter");
-        page.awaitText(PRICE + " [aria-label='Resume price']", "Resume");
-        page.click(PRICE + " [aria-label='Resume price']");
-        page.awaitText(PRICE + " [aria-label='Pause price']", "Pause");
+        page.await("!" + isHidden("[aria-label='Resume price']"));
+        page.click("[aria-label='Resume price']");
+        page.await(isHidden("[aria-label='Resume price']"));
 
-        page.click(PRICE + " .name");
         page.click("#details .dialog-actions button:nth-child(4)");
         page.awaitText("#ask-title", "Release the lock of price?");
         page.click("#ask form .dialog-actions button");
-        page.awaitText("#feed .what", "revoked the lock of price");
+        exitWhenStopped(node.command("price"));
+        page.awaitText("#details td", "cancelled by http@127.0.0.1");
         // While the node is down anybody on its host may answer the next request, or serve the next page.
         assertEquals(true, page.value("sent.includes('Proof ') && !sent.includes('not-a-secret')"));
         assertEquals(0, page.value("localStorage.length + sessionStorage.length"));
@@ -268,12 +276,100 @@ final class DashboardIT {
     }
 
     @Test
+    void tokenIsRememberedOnlyWhileTheUserWantsIt() throws Exception {
+        open(node.url() + "/#/jobs/price");
+        page.click("#token-button");
+        page.click("#ask [type=checkbox]");
+        page.type("wrong");
+        page.press("Enter");
+        page.awaitText("#ask", "This is not the token of web1.");
+        assertThat(page.value("localStorage.length")).isEqualTo(0);
+        page.run("document.querySelector('#ask input').select()");
+        page.type("not-a-secret");
+        page.press("Enter");
+        page.await("localStorage.length === 1");
+
+        page.reload();
+        page.awaitText("#details [data-fact=Command]", "true");
+        page.click("#token-button");
+        page.click("#ask [type=checkbox]");
+        page.click("#ask form button");
+        page.await("localStorage.length === 0");
+        page.reload();
+        page.awaitText("#details [data-fact=Command]", "hidden until you enter the token");
+    }
+
+    @Test
+    void healthyJobIsGreenAndShowsItsSchedule() throws Exception {
+        Node scheduled = startNodeWith("schedule: '0 3 29 2 *', scheduleZone: Asia/Tokyo, timeout: 2h");
+        assertThat(page.text(PRICE + " .badge")).as("before its first run").isEqualTo("idle");
+        scheduled.request("price", "t-1");
+        scheduled.command("price").exit(0);
+
+        page.awaitText(PRICE + " .badge[data-state=ok]", "ok");
+        assertThat(page.text(PRICE + " .cell-schedule"))
+                .startsWith("0 3 29 2 * (Asia/Tokyo)")
+                .containsPattern("next \\d{4}-02-2[89] \\d\\d:\\d\\d:00$");
+        page.click(PRICE + " .name");
+        page.awaitText("#details [data-fact=Timeout]", "2 h");
+        assertThat(page.value(isHidden("#details [data-fact=Settings]"))).isEqualTo(true);
+        assertThat(dialogActions()).contains("Trigger");
+    }
+
+    @Test
+    void jobThatNoNodeCanStartOffersNoTrigger() throws Exception {
+        var unused = startNodeWith("command: [], expectSchedule: '@daily'");
+        page.awaitText(PRICE + " .cell-schedule", "expected @daily");
+        page.click(PRICE + " .name");
+        page.awaitText("#details [data-fact=Triggers]", "no live node can start this job");
+        assertThat(dialogActions()).contains("Pause").doesNotContain("Trigger");
+    }
+
+    @Test
+    void eightJobsFitOnALaptopBelowFourProblems() throws Exception {
+        String[] jobs =
+                IntStream.range(0, 15).mapToObj(i -> "nightly-export-" + i).toArray(String[]::new);
+        fleet.stop(node);
+        Node busy = fleet.start("web2", Fleet.settings("30s", jobs).replace(": {}", ": { schedule: '0 3 29 2 *' }"));
+        for (String job : List.of(jobs).subList(0, 4)) {
+            busy.request(job, "t-1");
+            Command command = busy.command(job);
+            command.print("error: the upload was refused. ".repeat(6));
+            command.exit(1);
+        }
+        page.size(1366, 768);
+        open(busy.url());
+        page.click("#token-button");
+        page.type("not-a-secret");
+        page.press("Enter");
+        page.await("[...document.querySelectorAll('#attention-list li')]"
+                + ".filter((item) => item.innerText.includes('was refused')).length === 4");
+
+        // A browser's own bars take about 110 of the 768 pixels.
+        assertThat((Integer) page.value(
+                        "Math.ceil(document.querySelectorAll('#row-group .row')[7].getBoundingClientRect().bottom)"))
+                .isLessThanOrEqualTo(658);
+        assertThat(page.text("#row-group .name").lines()).hasSize(15);
+    }
+
+    private static void exitWhenStopped(Command command) throws Exception {
+        command.stopped().await(30, TimeUnit.SECONDS);
+        command.exit(143);
+    }
+
+    private String dialogActions() {
+        return String.valueOf(page.value("document.querySelector('#details .dialog-actions').innerText"));
+    }
+
+    @Test
     void cancelStopsTheRunAndDropsTheQueuedTriggerAfterConfirmation() throws Exception {
         Node queueing = startNodeWith("whenBusy: queue");
         assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);
         queueing.request("price", "t-1");
         queueing.request("price", "t-2");
-        page.awaitText("#feed .what", "queued price");
+        page.click(PRICE + " .name");
+        page.awaitText("#details [data-fact=Waiting]", "another run of this job");
+        page.press("Escape");
 
         page.click(CANCEL_PRICE);
         page.awaitText("#ask", "This stops the run on web2 and drops the pending run.");
@@ -284,6 +380,8 @@ final class DashboardIT {
         confirmCancellation();
         page.awaitText("#toasts", "price: stopping the run on web2; dropped the pending run.");
         page.awaitText(PRICE + " .badge", "idle");
+        exitWhenStopped(queueing.command("price"));
+        page.awaitText(PRICE + " .cell-state", "on web2: cancelled");
         page.await(isHidden(CANCEL_PRICE));
         assertThat(fleet.count("lock-won", "price")).isEqualTo(1);
     }
@@ -317,13 +415,9 @@ final class DashboardIT {
                 };
                 null""");
         page.awaitText(PRICE + " .tag", "removed from the configuration");
-        assertThat(page.value(isHidden("[aria-label='Trigger price']"))).isEqualTo(true);
-        assertThat(page.value(isHidden("[aria-label='Trigger stock']"))).isEqualTo(false);
         page.click(PRICE + " .name");
         page.awaitText("#details [data-fact=Removed]", "no longer in the configuration");
-        assertThat(String.valueOf(page.value("document.querySelector('#details .dialog-actions').innerText")))
-                .contains("Cancel")
-                .doesNotContain("Trigger", "Pause");
+        assertThat(dialogActions()).contains("Cancel").doesNotContain("Trigger", "Pause");
         page.press("Escape");
 
         assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(false);
@@ -332,7 +426,7 @@ final class DashboardIT {
     }
 
     @Test
-    void silencedProblemStaysVisibleUntilTheSilenceIsEnded() throws Exception {
+    void silencedProblemIsCollapsedUntilTheSilenceIsEnded() throws Exception {
         String problem = PRICE_PROBLEM;
         node.request("price", "t-1");
         node.command("price").exit(1);
@@ -348,6 +442,9 @@ final class DashboardIT {
         page.type("not-a-secret");
         page.press("Enter");
         page.awaitText(problem + "[data-tone=dim]", "by http:127.0.0.1: supplier <b>is</b> down");
+        assertThat(page.value(isHidden(problem))).isEqualTo(true);
+        assertThat(page.text("#more-problems")).startsWith("1 silenced: price (failing)");
+        page.click("#more-problems");
         assertThat(page.text(problem)).contains("critical · failing", "Silenced until", "End silence");
 
         tabTo("document.activeElement.textContent === 'End silence'");
@@ -391,17 +488,16 @@ final class DashboardIT {
 
         try (CoordinatorProcess deployment = CoordinatorProcess.start(
                 folder, "-c", "deploy.yaml", "exec", "--all", "--wait=1m", "--", "sh", "-c", "read line; exit 3")) {
-            page.awaitText("#feed .what", "ci started deployment (exec --all)");
-            page.awaitText(PRICE + " .cell-state", "by exec --all on ci");
-            assertThat(page.text(PRICE + " .badge")).isEqualTo("locked");
+            page.awaitText("#deployment", "Deployment in progress: exec --all on ci. ");
+            assertThat(page.text("#row-group .badge").lines()).containsExactly("ok", "idle");
             assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);
             node.request("stock", "t-2");
-            page.awaitText("[data-indexer=stock] .cell-state", "a run is queued");
+            page.awaitText("[data-indexer=stock] .cell-state", "for the deployment");
             page.await("!" + isHidden("[aria-label='Cancel stock']"));
             deployment.type("\n");
             assertThat(deployment.exitCode()).isEqualTo(3);
         }
-        page.awaitText("#feed .what", "ci: deployment (exec --all) failed, exit code 3");
+        page.await("document.getElementById('deployment').textContent === ''");
         page.awaitText("[data-indexer=stock] .badge", "running on web1");
         assertFailedDeploymentIsShownApart();
         open(node.url() + "/?reloaded");
@@ -411,7 +507,7 @@ final class DashboardIT {
 
     private void assertFailedDeploymentIsShownApart() throws Exception {
         page.awaitText("[data-kind=exec-failed]", "The deployment (exec --all) failed on ci");
-        page.awaitText(PRICE + " .badge", "idle");
+        page.awaitText(PRICE + " .badge", "ok");
         assertThat(page.value("document.querySelector('" + PRICE + " .strip').getAttribute('aria-label')"))
                 .isEqualTo("recent runs: 1 succeeded");
         page.click("#runs-table-box summary");
@@ -419,7 +515,7 @@ final class DashboardIT {
     }
 
     @Test
-    void aPastMomentIsToldInWords() throws Exception {
+    void pageOfAPastRunExplainsItsSkips() throws Exception {
         Instant then = Instant.now().minus(6, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS);
         write("indexer:history", then.minusSeconds(300), event("lock-won", "web7", then.minusSeconds(300)));
         write("indexer:history:skips", then, skip(then));
@@ -429,18 +525,13 @@ final class DashboardIT {
                 event("released", "web7", then.plusSeconds(60))
                         .put("outcome", "succeeded")
                         .put("durationMs", 360_000));
-        open();
+        open(node.url() + "/#/jobs/price/runs/r7");
 
-        LocalDateTime local = LocalDateTime.ofInstant(then, ZoneId.systemDefault());
-        String look = "document.getElementById('past-indexer').value = 'price';"
-                + "document.getElementById('past-when').value = '%s';".formatted(local)
-                + "document.querySelector('#past-form button').click()";
-        page.run(look);
-
-        page.awaitText("#past-answer", "web7 was running price, 5 min in");
-        page.awaitText("#past-answer", "web8 skipped price");
-        page.awaitText("#past-answer", "web7 was running it, 5 min into its run; 42 s left on its lease");
-        page.await("!document.getElementById('timeline-back').hidden");
+        page.awaitText("#run .moments", "web8 skipped price");
+        page.awaitText("#run .moments", "web7 was running it, 5 min into its run; 42 s left on its lease");
+        assertThat(page.text("#run [data-fact=Started]"))
+                .isEqualTo(DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss")
+                        .format(then.minusSeconds(300).atZone(ZoneId.systemDefault())));
         assertEquals(List.of(), page.problems());
     }
 
@@ -478,10 +569,10 @@ final class DashboardIT {
         JsonObject down =
                 event("store-down", markup, Instant.now()).put("store", markup).put("error", markup);
         fleet.probe().tell("PUBLISH", "indexer:events:store-down", down.encode());
-        page.awaitText("#feed .what", markup + ": " + markup + " is down");
-        page.awaitText("#feed .what b", markup);
-        assertEquals("", page.text("#feed img, #stores img, #timeline img"));
-        assertEquals(0, page.value("document.querySelectorAll('main img').length"));
+        page.click("#runs-table-box summary");
+        page.awaitText("#runs-table", markup);
+        page.awaitText("#said", markup + ": " + markup + " is down");
+        assertEquals(0, page.value("document.querySelectorAll('main img, #said img').length"));
         assertEquals(List.of(), page.problems());
     }
 

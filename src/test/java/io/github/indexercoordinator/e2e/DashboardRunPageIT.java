@@ -111,7 +111,7 @@ final class DashboardRunPageIT {
         page.click("#last-night");
         page.awaitText("#timeline-absent", "Jobs without a recorded run: ");
         assertThat(page.text("#timeline-labels span").lines()).containsSubsequence("orders", "backup");
-        assertThat(page.text("#timeline-summary")).contains("18:00 to ", " runs: ", " failed");
+        assertThat(page.text("#timeline-summary")).contains("18:00:00 to ", " runs: ", " failed");
         assertThat(page.text("#timeline-summary"))
                 .as("Redis has started since")
                 .contains("The history may lack runs before ");
@@ -159,6 +159,23 @@ final class DashboardRunPageIT {
         assertThat(page.text("#run .output")).isBlank();
         enterToken("#run .output-locked");
         page.awaitText("#run .output", "connection refused");
+    }
+
+    @Test
+    void pageOfAFailureThatIsOverShowsItsErrorLine() throws Exception {
+        List<String> output = Stream.concat(
+                        Stream.of("error: no such table"),
+                        IntStream.range(0, 30).mapToObj(Integer::toString))
+                .toList();
+        String runId = finishedRun("export-22", 1, output);
+        fleet.node("web2").request("export-22", "again");
+        fleet.node("web2").command("export-22").exit(0);
+        open("");
+        page.awaitText("[data-indexer=export-22] .badge", "ok");
+
+        open("#/jobs/export-22/runs/" + runId);
+        enterToken("#run .output-locked");
+        page.awaitText("#run .run-reason", "error: no such table");
     }
 
     @Test
@@ -231,8 +248,9 @@ final class DashboardRunPageIT {
             web3.awaitReady();
             open("");
             assertThat(web3.status("POST", "/api/triggers/verbose")).isEqualTo(202);
-            page.awaitText("#feed", "web3: verbose succeeded");
-            page.click("#feed a[href^='#/jobs/verbose/']");
+            page.awaitText("[data-indexer=verbose] .badge", "ok");
+            page.click("[data-indexer=verbose] .name");
+            page.click("#details td a");
             enterToken("#run .output-locked");
             page.awaitText("#run .output-tail", "line 60000");
             assertThat(page.text("#run .output-part")).startsWith("line 1\n").doesNotContain("line 60000");

@@ -60,24 +60,31 @@ final class DashboardStoryIT {
     private void aRaceAndASkip(BrowserPage page, Node web1, RealNode web2) throws Exception {
         fleet.trigger("stock", "t-1");
         page.awaitText(row("stock") + " .badge", "running on web");
-        page.awaitText("#feed [data-event=skipped] .what", "skipped stock: web");
+        awaitSkip(page, "stock", "web");
 
         assertEquals(202, web2.status("POST", "/api/triggers/price?id=t-2"));
         page.awaitText(row("price") + " .badge", "running on web2");
-        page.awaitText(row("price") + " .cell-state", "lease renewed");
+        page.awaitText(row("price") + " .cell-state", "for ");
         assertEquals("skipped", web1.request("price", "t-3").getString("event"));
-        page.awaitText("#feed [data-event=skipped] .what", "web1 skipped price: web2");
+        awaitSkip(page, "price", "web1: web2");
+    }
+
+    private static void awaitSkip(BrowserPage page, String job, String nodes) throws Exception {
+        page.click(row(job) + " .name");
+        page.awaitText("#details[open] [data-fact='Skips in 24 h']", " on " + nodes);
+        page.awaitText("#details[open] [data-fact=Lease]", "renewed");
+        page.click("#details .dialog-head button");
+        page.await("location.hash === ''");
     }
 
     private static void aCrashAndATakeover(BrowserPage page, Node web1, RealNode web2) throws Exception {
         web2.process().close();
         page.awaitText(row("price") + " .badge", "running on web1");
-        page.awaitText("#feed .what", "web1 runs price: taken over from web2");
         page.awaitText("#runs-table", "its node died");
         page.awaitText("#runs-table", "taken over from web2");
-        page.awaitText("#said", "taken over from web2");
+        page.awaitText("#said", "web1 runs price: taken over from web2");
         web1.command("price").exit(0);
-        page.awaitText(row("price") + " .badge", "idle");
+        page.awaitText(row("price") + " .badge", "ok");
     }
 
     private void aStoreThatIsDown(BrowserPage page, Node web1) throws Exception {

@@ -23,9 +23,9 @@ final class DashboardPart implements Bench.Part {
 
     private static final String LISTEN = """
             globalThis.seen = [];
-            new MutationObserver((changes) => changes.forEach((change) => change.addedNodes.forEach(
-              (line) => seen.push(Date.now() - Date.parse(line.querySelector('time').dateTime)))))
-              .observe(document.getElementById('feed'), { childList: true });
+            new MutationObserver((changes) => changes.forEach(
+              ({ target }) => seen.push(Date.now() - target.dataset.changedAt)))
+              .observe(document.getElementById('row-group'), { subtree: true, attributeFilter: ['data-changed-at'] });
             null""";
 
     private int triggers;
@@ -42,7 +42,6 @@ final class DashboardPart implements Bench.Part {
             BrowserPage page = browser.page();
             page.open("http://127.0.0.1:" + site.node("web1").port());
             page.await("document.body.dataset.ready === 'true'");
-            page.click("#feed-box summary");
             trigger(redis, WARMING);
             page.run(LISTEN);
             Used before = Used.by(browser, page);

@@ -137,7 +137,9 @@ public final class OverviewRoutes implements HttpRoutes {
                 .put("whenBusy", indexer.whenBusy().name().toLowerCase(Locale.ROOT))
                 .put("schedule", schedule(indexer.schedule()))
                 .put("expectSchedule", schedule(indexer.policy().expectSchedule()))
-                .put("expectEveryMs", indexer.policy().expectEvery().map(Duration::toMillis).orElse(null))
+                .put(
+                        "expectEveryMs",
+                        indexer.policy().expectEvery().map(Duration::toMillis).orElse(null))
                 .put("after", new JsonArray(indexer.policy().after()))
                 .put("timeoutMs", indexer.timeout().toMillis())
                 .put("ttlMs", indexer.ttl().toMillis())
@@ -146,7 +148,11 @@ public final class OverviewRoutes implements HttpRoutes {
     }
 
     private static @Nullable JsonObject schedule(Optional<Schedule> schedule) {
-        return schedule.map(cron -> JsonObject.of("cron", cron.expression().toString(), "zone", cron.zone().getId()))
+        return schedule.map(cron -> JsonObject.of(
+                        "cron",
+                        cron.expression().toString(),
+                        "zone",
+                        cron.zone().getId()))
                 .orElse(null);
     }
 

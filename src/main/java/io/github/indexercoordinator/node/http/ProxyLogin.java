@@ -41,7 +41,8 @@ record ProxyLogin(Optional<URI> publicUrl, TokenRule tokenRule) implements HttpR
     /** The name under which an action is recorded: the user's, or else the client's address after the prefix. */
     static String operator(RoutingContext request, String addressPrefix) {
         return user(request)
-                .orElseGet(() -> addressPrefix + request.request().remoteAddress().hostAddress());
+                .orElseGet(
+                        () -> addressPrefix + request.request().remoteAddress().hostAddress());
     }
 
     /** The origin as browsers send it, which omits the scheme's default port. */
@@ -59,8 +60,8 @@ record ProxyLogin(Optional<URI> publicUrl, TokenRule tokenRule) implements HttpR
                 throw new HttpException(
                         403, HEADER + " requires the token. Configure the proxy with this node's current token.");
             }
-            URI url = publicUrl.orElseThrow(() ->
-                    new HttpException(403, HEADER + " requires http.publicUrl. Set it, and restart the node."));
+            URI url = publicUrl.orElseThrow(
+                    () -> new HttpException(403, HEADER + " requires http.publicUrl. Set it, and restart the node."));
             checkHost(request, url);
             String name = name(request.headers().getAll(HEADER));
             if (!READING.contains(request.method())) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
+import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
@@ -74,7 +75,7 @@ public final class RunRoutes implements HttpRoutes {
                 : turns.take(() -> history.locate(run.job(), runId)).otherwise(run);
         located.compose(found -> history.tail(found, after.orElse(0L))).onComplete(tail -> {
             if (after.isPresent()) {
-                request.json(tail.succeeded() ? tail.result().json() : new JsonObject());
+                request.json(tail.succeeded() ? withErrorLine(tail.result().json(), after.get()) : new JsonObject());
             } else if (tail.succeeded()) {
                 request.response().putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8");
                 request.end(tail.result().text() + tail.result().unfinished());
@@ -82,6 +83,13 @@ public final class RunRoutes implements HttpRoutes {
                 request.fail(explain(runId, tail.cause()));
             }
         });
+    }
+
+    /** Only a request for all lines can tell which of them explains a failure. */
+    private static JsonObject withErrorLine(JsonObject tail, long after) {
+        return after > 0
+                ? tail
+                : tail.put("errorLine", ErrorLine.of(tail.getString("text", "") + tail.getString("unfinished", "")));
     }
 
     private void chunk(RoutingContext request) {

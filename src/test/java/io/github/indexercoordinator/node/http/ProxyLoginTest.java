@@ -51,7 +51,8 @@ class ProxyLoginTest {
     })
     void userNeedsThePublicHostAndForChangesItsOrigin(String request, String host, String origin, int status)
             throws IOException {
-        RawHttp.Answer answer = send(request, "Host: " + host, origin.isEmpty() ? "" : "Origin: " + origin, TOKEN, ALICE);
+        RawHttp.Answer answer =
+                send(request, "Host: " + host, origin.isEmpty() ? "" : "Origin: " + origin, TOKEN, ALICE);
 
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
     }

@@ -80,8 +80,8 @@ final class TestNode implements Readiness {
 
     /** Listens and gives a client of it. */
     RawHttp start(String host, Duration patience) throws TimeoutException {
-        HttpVerticle server =
-                new HttpVerticle(new HttpSettings(host, 0, Secret.NONE, publicUrl), new Secret(TOKEN), patience, routes());
+        HttpVerticle server = new HttpVerticle(
+                new HttpSettings(host, 0, Secret.NONE, publicUrl), new Secret(TOKEN), patience, routes());
         deployment = vertx.deployVerticle(server).await(20, SECONDS);
         return new RawHttp(server.port());
     }
