@@ -18,10 +18,12 @@ const NOT_STARTABLE = "refused, because no live node can start this job";
 export class Details {
   #chart;
   #output = null;
+  #outputSection = el("section");
 
   constructor(model, id, actions) {
     this.model = model;
     this.id = id;
+    this.actions = actions;
     this.why = el("p", { class: "why" });
     this.facts = el("dl", { class: "facts" });
     this.lockFacts = el("dl", { class: "facts" });
@@ -35,7 +37,7 @@ export class Details {
     this.release = button("release", "Release lock…", "quiet");
     const { runs, usualMs } = model.indexers.get(id);
     this.#chart = durations(runs, usualMs);
-    this.parts = [el("div", {}, this.why, this.remedy), this.#lastOutput(actions),
+    this.parts = [el("div", {}, this.why, this.remedy), this.#outputSection,
       el("div", { class: "dialog-actions" }, this.trigger, this.pause, this.cancel, this.release),
       this.facts, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
       this.advice, this.#chart.node, el("details", {}, el("summary", { text: "Lock details" }), this.lockFacts)];
@@ -43,17 +45,20 @@ export class Details {
     this.#verdicts();
   }
 
-  #lastOutput(actions) {
-    const run = this.model.indexers.get(this.id).runs[0];
-    if (!run) return el("p", { class: "muted", text: "No run is recorded." });
-    this.#output = new Output(run, () => !run.outcome, (then) => actions.askToken(then));
+  /** Follows the newest run, such as one that was triggered from this dialog. */
+  #drawOutput(run) {
+    if (!run) return this.#outputSection.replaceChildren(el("p", { class: "muted", text: "No run is recorded." }));
+    if (this.#output?.run.runId === run.runId) return;
+    this.#output?.close();
+    this.#output = new Output(run, () => !run.outcome, (then) => this.actions.askToken(then));
     const link = el("a", { href: toRun(run), text: `run started at ${dateAndTime(run.start)} on ${run.node}` });
-    return el("section", {}, el("h3", {}, "Output of the ", link), this.#output.node);
+    this.#outputSection.replaceChildren(el("h3", {}, "Output of the ", link), this.#output.node);
   }
 
   /** Draws what may have changed. */
   draw() {
     const indexer = this.model.indexers.get(this.id);
+    this.#drawOutput(indexer.runs[0]);
     this.tick();
     this.runs.replaceChildren(runsTable(indexer.runs, this.model.now()));
     this.trigger.hidden = !canTrigger(indexer);

@@ -3,7 +3,7 @@ import { el } from "./dom.js";
 import { toRun } from "./links.js";
 import { pack } from "./runs.js";
 import { runName } from "./scope.js";
-import { kind } from "./words.js";
+import { counts, kind } from "./words.js";
 
 /** @typedef {import("./runpage.js").Run} Run */
 
@@ -132,13 +132,4 @@ export function withoutRuns(runs, jobs) {
   if (missing.length === 0 || runs.length === 0) return "";
   const more = missing.length > MAX_NAMED ? [`${missing.length - MAX_NAMED} more`] : [];
   return `Jobs without a recorded run: ${list.format([...missing.slice(0, MAX_NAMED), ...more])}.`;
-}
-
-/** @param {Run[]} runs */
-function counts(runs) {
-  const kinds = grouped(runs, kind, []);
-  return Object.entries({ succeeded: "succeeded", failed: "failed", cut: "interrupted", running: "running" })
-    .filter(([key]) => kinds.has(key))
-    .map(([key, word]) => `${kinds.get(key)?.length.toLocaleString("en")} ${word}`)
-    .join(", ");
 }

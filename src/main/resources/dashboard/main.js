@@ -16,6 +16,7 @@ import { deploymentText } from "./state.js";
 import { stores } from "./stores.js";
 import { EventStream } from "./stream.js";
 import { Timeline } from "./timeline.js";
+import { local } from "./times.js";
 import { token } from "./token.js";
 
 const STATUS_EVERY_MS = 4000;
@@ -138,7 +139,7 @@ function drawAll() {
   indexers.arrange();
   draw();
   drawPictures();
-  say(byId("foot"), model.partial.length ? `The history is incomplete: ${model.partial.join("; ")}. ` : "");
+  say(byId("foot"), model.partial.length ? `The history is incomplete: ${local(model.partial.join("; "))}. ` : "");
   document.body.dataset.ready = "true";
 }
 

@@ -1,6 +1,6 @@
 /* The small picture of a row: how the last runs went. It says in words what it shows. */
 import { svg } from "./dom.js";
-import { kind, outcome } from "./words.js";
+import { counts, kind, outcome } from "./words.js";
 import { length, moment } from "./times.js";
 
 const SHOWN = 16;
@@ -25,9 +25,5 @@ function cell(run, x) {
 }
 
 function stripWords(runs) {
-  if (!runs.length) return "no runs";
-  const counts = {};
-  for (const run of runs) counts[kind(run)] = (counts[kind(run)] ?? 0) + 1;
-  const names = { succeeded: "succeeded", failed: "failed", cut: "interrupted", running: "running" };
-  return `recent runs: ${Object.entries(counts).map(([sort, count]) => `${count} ${names[sort]}`).join(", ")}`;
+  return runs.length ? `recent runs: ${counts(runs)}` : "no runs";
 }

@@ -81,6 +81,13 @@ export function kind(run) {
   return run.outcome === "failed" || run.outcome === "timed-out" ? "failed" : "cut";
 }
 
+/** For example "409 succeeded, 2 failed, 1 cancelled". */
+export function counts(runs) {
+  const groups = Map.groupBy(runs, (run) => (isCancelled(run) ? "cancelled" : kind(run).replace("cut", "interrupted")));
+  return ["succeeded", "failed", "interrupted", "cancelled", "running"].filter((word) => groups.has(word))
+    .map((word) => `${groups.get(word).length.toLocaleString("en")} ${word}`).join(", ");
+}
+
 /** Skips of one second, as `line` has one. */
 export function skipsLine(skips) {
   const nodes = new Set(skips.map((skip) => skip.node));

@@ -84,6 +84,7 @@ final class DashboardProxyIT {
         page.click("#ask form button");
         ScriptedLauncher.Command command = web2.command("price");
         command.print("\033[31mdisk full\033[0m " + Character.toString(0x202e) + "abc");
+        page.awaitText("#details .output", "disk full");
         command.exit(1);
 
         page.awaitText("[data-subject=price]", "failed on web2: disk full \\u202eabc");
