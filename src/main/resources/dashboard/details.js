@@ -85,7 +85,7 @@ export class Details {
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
       ...(indexer.removed ? [["Removed", "The job is no longer in the configuration. It is listed until this run ends."]] : []),
       ["Command", lock?.command === "" ? "none" : (lock?.command ?? "hidden until you enter the token")],
-      ...(indexer.removed ? [] : [["Schedule", scheduleText(indexer)], ["Timeout", length(indexer.timeoutMs)]]),
+      ...(indexer.removed ? [] : [["Schedule", scheduleText(indexer)], ["Timeout", indexer.timeoutMs ? length(indexer.timeoutMs) : "none"]]),
       ...extras(indexer),
       ...(lock?.startable === false && !indexer.removed ? [["Triggers", NOT_STARTABLE]] : []),
       ...(lock?.lastRun && !lock.lastRun.scope ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
