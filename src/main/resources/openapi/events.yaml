@@ -99,7 +99,7 @@ ReleasedEvent:
     exitCode: { type: [integer, "null"], format: int64 }
     durationMs: { type: integer, format: int64 }
     heldMs: { type: integer, format: int64 }
-    outputTail: { type: [string, "null"], description: The last output of an unsuccessful run. Requires the token. }
+    outputTail: { type: [string, "null"], description: The last output of an unsuccessful run. An earlier error line is put first. Requires the token. }
     retryInMs: { type: integer, format: int64, description: The delay before the next attempt. }
     killedChildren: { type: boolean, description: Leftover processes were killed. }
     abandoned: { type: boolean, description: The run was interrupted and is not repeated. }

@@ -14,7 +14,7 @@ deploy() {
 }
 
 prints '(\w+: paused for 4 h.*\n?){2}' exits 3 deploy
-eventually mentions 'opened: deployment \(exec-failed\)' cat mail
+eventually mentions 'critical: deployment \(exec-failed\)' cat mail
 mentions 'CRITICAL: The deployment .* failed on web1 with exit code 3 after' exits 2 coordinator web2 status --check
 [ ! -e quick ] || fail 'A job ran after the failed deployment.'
 

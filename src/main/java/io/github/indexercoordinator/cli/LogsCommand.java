@@ -22,7 +22,6 @@ import io.github.indexercoordinator.monitor.history.RunReference;
 import io.github.indexercoordinator.monitor.status.Terminal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -160,7 +159,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 && records.state(newest) != State.RUNNING
                 && !records.isLastInLedger(newest)
                 && !page.completeFrom(newest.latest().event().at())) {
-            page.warning(EventText::time).ifPresent(warning -> note("There may be a newer run. " + warning));
+            page.warning(TimeText::absolute).ifPresent(warning -> note("There may be a newer run. " + warning));
         }
     }
 
@@ -172,12 +171,12 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     private Future<ExitCode> showRun(Vertx vertx, FleetHistory history, RecordedRun chosen, State state) {
         if (full) {
             return print(history, chosen.reference()).andThen(printed -> {
-                tell(chosen.latest().json());
+                tell(chosen);
                 noteState(state, Optional.empty());
             });
         }
         if (shown == null && follow && active(state)) {
-            tell(chosen.latest().json());
+            tell(chosen);
         }
         shown = chosen.id();
         return history.tail(chosen.reference(), lines).transform(tail -> {
@@ -189,7 +188,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 return again(vertx, history);
             }
             endUnfinishedLine();
-            tell(chosen.latest().json());
+            tell(chosen);
             noteState(state, part);
             if (follow && run == null && state == State.LOST) {
                 passedOver = shown;
@@ -262,7 +261,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 + (records.runs().isEmpty() ? "" : " The output of exec and of socket locks is not captured."));
         // An outage was reported already. Even a complete history reaches back only as far as history.keep.
         if (records.page().outage().isEmpty()) {
-            records.page().warning(EventText::time).ifPresent(this::note);
+            records.page().warning(TimeText::absolute).ifPresent(this::note);
         }
         note(History.OTHER_DISKS);
         return Future.succeededFuture(neverRan && !full ? ExitCode.DONE : ExitCode.UNAVAILABLE);
@@ -316,7 +315,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         commandLine().getOut().flush();
     }
 
-    private void tell(JsonObject event) {
-        note(EventText.at(event, EventText.SECOND) + " " + EventText.line(event));
+    private void tell(RecordedRun chosen) {
+        note(EventText.at(chosen.latest().json()) + " " + EventText.line(chosen));
     }
 }

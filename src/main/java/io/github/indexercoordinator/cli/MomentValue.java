@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -17,9 +18,15 @@ final class MomentValue implements ITypeConverter<Instant> {
 
     static Instant read(String text, ZonedDateTime now) {
         try {
+            if (text.contains(" ")) { // as the commands print it
+                return LocalDateTime.parse(text.replace(' ', 'T'))
+                        .atZone(now.getZone())
+                        .toInstant();
+            }
             return text.contains("T") ? Instant.parse(text) : last(LocalTime.parse(text), now);
         } catch (DateTimeParseException e) {
-            throw new TypeConversionException("'" + text + "' is not a time such as 03:10 or 2026-11-30T03:10:00Z");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a time such as 03:10, '2026-11-30 03:10:00' or 2026-11-30T03:10:00Z");
         }
     }
 

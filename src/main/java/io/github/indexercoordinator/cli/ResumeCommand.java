@@ -44,13 +44,23 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Configuration configuration = all ? root.configuration() : root.configurationForStores();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
-        PauseCommand.change(this, configuration, names, this::resume)
-                .forEach(change -> say(describe(change, configuration)));
+        List<Changed> listed = PauseCommand.change(this, configuration, names, this::resume).stream()
+                .filter(change -> !all || needsMention(change))
+                .toList();
+        listed.forEach(change -> say(describe(change, configuration)));
+        if (listed.isEmpty()) {
+            say("No job needed to be resumed.");
+        }
         return ExitCode.DONE.value();
     }
 
     private Future<Changed> resume(LockOperations locks, String job) {
         return reason == null ? locks.resume(job) : locks.resume(job, reason);
+    }
+
+    private static boolean needsMention(Changed change) {
+        return change.before().remainingPause().isPresent()
+                || DroppedTrigger.outstanding(change.ledger()).isPresent();
     }
 
     private static String describe(Changed change, Configuration configuration) {

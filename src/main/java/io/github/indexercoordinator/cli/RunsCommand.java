@@ -98,7 +98,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
     }
 
     private void noteOmissions(History.Page page) {
-        page.warning(EventText::time).ifPresent(this::note);
+        page.warning(TimeText::absolute).ifPresent(this::note);
         if (page.next().isPresent()) {
             note("The list is incomplete: older runs are omitted"
                     + (failed ? "." : " after " + Limits.HISTORY_EVENTS + " events."));
@@ -128,7 +128,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
         TextTable table = new TextTable(coloured());
         table.head("STARTED", "JOB", "NODE", "TOOK", "RUN", "RESULT");
         runs.forEach(run -> table.row(
-                Cell.plain(EventText.time(run.startedAt())),
+                Cell.plain(TimeText.absolute(run.startedAt())),
                 Cell.plain(run.kind() == RunKind.DEPLOYMENT ? "(all)" : run.job()),
                 Cell.plain(run.node()),
                 Cell.plain(run.end().map(end -> TimeText.fine(end.duration())).orElse("-")),
@@ -141,21 +141,21 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
         return switch (state) {
             case RUNNING -> Cell.plain("running");
             case UNKNOWN -> new Cell("no end recorded yet", Style.fg_yellow);
-            case LOST ->
-                new Cell(
-                        "lost: "
-                                + run.repeatedBy()
-                                        .map(node -> "taken over by " + node)
-                                        .orElse("no end was recorded"),
-                        Style.fg_yellow);
+            case LOST -> new Cell(run.cancellation().orElseGet(() -> lost(run)), Style.fg_yellow);
             case ENDED -> ended(run, run.end().orElseThrow());
         };
     }
 
+    private static String lost(RecordedRun run) {
+        return "lost: " + run.repeatedBy().map(node -> "taken over by " + node).orElse("no end was recorded");
+    }
+
     private static Cell ended(RecordedRun run, Released end) {
-        String why = run.lossCause().orElseGet(() -> reason(end));
+        String why = run.cancellation().isPresent() || end.outcome().completed()
+                ? reason(end)
+                : run.lossCause().orElseGet(() -> reason(end));
         String text = (run.kind() == RunKind.EXEC ? "exec " : "")
-                + EventText.outcome(end)
+                + EventText.outcome(run, end)
                 + (why.isEmpty() ? "" : ": " + why)
                 + EventText.remarks(end);
         return end.succeeded() ? Cell.plain(text) : new Cell(text, Style.fg_red);

@@ -38,9 +38,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "status",
         description = {
-            "Shows current problems, the state and last run of each job, and the nodes.",
-            "LEFT is the time until a lock expires unless it is renewed, or until a pause ends.",
-            "For named jobs that are running or failing, it also shows the last lines of output."
+            "Shows problems by severity, then each job's state, next run and last result, and the nodes.",
+            "A ~ marks a time at which a run is expected, but not scheduled by a node.",
+            "For named jobs, it also shows the last lines of output. Leases are shown for a single job, or with -v."
         })
 final class StatusCommand extends Subcommand implements Callable<Integer> {
     private static final Duration FOLLOW_INTERVAL = Duration.ofSeconds(2);
@@ -209,7 +209,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             if (follow) {
                 commandLine().getOut().print(coloured() ? CLEAR_SCREEN : System.lineSeparator());
             }
-            print(new StatusText(shown.report(), shown.outputs(), coloured()).lines());
+            print(new StatusText(shown.report(), shown.outputs(), coloured(), root.verbose()).lines());
         }
     }
 }

@@ -80,7 +80,7 @@ final class WatchCommand extends Subcommand implements Callable<Integer> {
 
     private void show(JsonObject event, List<String> names) {
         if (names.isEmpty() || names.contains(EventText.of(event, "indexer"))) {
-            String line = EventText.at(event, EventText.MILLISECOND) + " " + EventText.line(event);
+            String line = EventText.preciselyAt(event) + " " + EventText.line(event);
             print(List.of(json ? event.encode() : PrintableText.escaped(line)));
         }
     }

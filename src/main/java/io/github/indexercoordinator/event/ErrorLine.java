@@ -11,7 +11,7 @@ public final class ErrorLine {
             "error|exception|fatal|sqlstate|denied|refused|cannot|can't|could not|not found|no such|does not exist|failed|killed",
             Pattern.CASE_INSENSITIVE);
 
-    private static final Pattern TRACE = Pattern.compile("^(#\\d|at |thrown in )");
+    private static final Pattern TRACE = Pattern.compile("^(#\\d|at |thrown in |…$)");
 
     private ErrorLine() {}
 

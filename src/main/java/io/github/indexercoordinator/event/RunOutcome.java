@@ -63,6 +63,11 @@ public record RunOutcome(String label, boolean neverStarted) {
         return equals(LOCK_LOST) || equals(INTERRUPTED) || neverStarted;
     }
 
+    /** The name for people. JSON and metrics use the {@link #label}. */
+    public String text() {
+        return equals(REVOKED) ? "cancelled" : label;
+    }
+
     @Override
     public String toString() {
         return label;

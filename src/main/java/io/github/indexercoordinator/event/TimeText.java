@@ -4,17 +4,29 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 
 /** Formats times and durations for operators. A duration has at most two units. */
 public final class TimeText {
-    private static final DateTimeFormatter DAY_AND_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
+    private static final DateTimeFormatter DAY_AND_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
+    private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("z", Locale.ENGLISH);
 
     private TimeText() {}
 
-    /** A time in this host's zone, such as {@code 06:24}, with its date unless that is today. */
+    /** A time in this host's zone: {@code 2026-12-27 14:05:09}. */
+    public static String absolute(Instant moment) {
+        return DAY_AND_TIME.format(moment.atZone(ZoneId.systemDefault()));
+    }
+
+    /** Like {@link #absolute}, for a message that is read elsewhere: {@code 2026-12-27 14:05:09 CET}. */
+    public static String withZone(Instant moment) {
+        return absolute(moment) + " " + ZONE.format(moment.atZone(ZoneId.systemDefault()));
+    }
+
+    /** Like {@link #absolute}, but without the date if that is today. */
     public static String clock(Instant moment, Instant now) {
-        String then = DAY_AND_TIME.format(moment.atZone(ZoneId.systemDefault()));
-        String today = DAY_AND_TIME.format(now.atZone(ZoneId.systemDefault())).substring(0, 11);
+        String then = absolute(moment);
+        String today = absolute(now).substring(0, 11);
         return then.startsWith(today) ? then.substring(11) : then;
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.ShortOutput;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,6 +13,8 @@ import java.util.stream.Collectors;
 public final class OutputTail {
 
     private static final int MAX_BYTES_PER_CHARACTER = 3;
+    private static final int MIN_BYTES_TO_SPLIT = 64;
+    private static final String GAP = "…";
 
     private final int limit;
     private final Deque<String> lines = new ArrayDeque<>();
@@ -35,6 +38,25 @@ public final class OutputTail {
     /** The lines kept, each with its newline. */
     public synchronized String text() {
         return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
+    }
+
+    /**
+     * Like {@link #text}, within the same limit. If this error line has been dropped, it is put first, so that readers
+     * of the tail find the same reason as readers of the whole output.
+     */
+    public synchronized String textWithError(String errorLine) {
+        String found = ErrorLine.of(text());
+        if (limit < MIN_BYTES_TO_SPLIT
+                || errorLine.isEmpty()
+                || found.equals(errorLine)
+                || found.equals(shortened(errorLine))) {
+            return text();
+        }
+        OutputTail error = new OutputTail(limit / 2);
+        error.add(errorLine);
+        OutputTail rest = new OutputTail(limit - error.bytes - size(GAP));
+        lines.forEach(rest::add);
+        return error.text() + GAP + "\n" + rest.text();
     }
 
     /**

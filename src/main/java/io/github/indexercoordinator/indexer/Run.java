@@ -318,6 +318,7 @@ final class Run implements Lease.Listener {
     private void release(IndexChanges indexes) {
         resources.outputs().close(start.id());
         RunOutcome outcome = outcome();
+        String output = outcome.failedOrTimedOut() ? tail.textWithError(errorLine()) : tail.text();
         CoordinatorEvent.Released result = events.released(
                 run(),
                 stores(),
@@ -325,7 +326,7 @@ final class Run implements Lease.Listener {
                 soFar,
                 worked,
                 age(),
-                Optional.of(tail.text()).filter(text -> !text.isEmpty() && !outcome.succeeded()),
+                Optional.of(output).filter(text -> !text.isEmpty() && !outcome.succeeded()),
                 work.killedChildren());
         String detail = outcome.equals(RunOutcome.FAILED)
                 ? soFar.flatMap(RunResult::detail).orElse("")
@@ -358,12 +359,16 @@ final class Run implements Lease.Listener {
 
     /** What a command has said before somebody killed it tells nothing. */
     private String why(RunOutcome outcome) {
-        String line = ErrorLine.of(resources.outputs().of(start.id()).orElse(""));
+        String line = errorLine();
         return soFar.filter(result -> outcome.equals(RunOutcome.FAILED))
                 .map(result -> result.detail()
                         .or(result::signal)
                         .orElse(line.isEmpty() ? "exit code " + result.exitCode() : line))
                 .orElse(line);
+    }
+
+    private String errorLine() {
+        return ErrorLine.of(resources.outputs().of(start.id()).orElse(""));
     }
 
     private RunOutcome outcome() {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -66,11 +67,10 @@ final class DoctorIT extends TwoStores {
                     doctor.out().matches("(?s).*warning +nodes +web2 \\([^)]*\\) is more than one minor.*"),
                     doctor.out());
             for (Spoken spoken : List.of(doctor, site.type("status"))) {
-                assertTrue(
-                        spoken.out()
-                                .contains("web3 (127.0.0.1) uses the same namespace but a different MySQL database"),
-                        spoken.out());
-                assertTrue(spoken.out().contains("give each shop a namespace of its own"), spoken.out());
+                assertThat(spoken.out())
+                        .containsIgnoringWhitespaces(
+                                "web3 (127.0.0.1) uses the same namespace but a different MySQL database",
+                                "give each shop a namespace of its own");
             }
         }
     }

@@ -17,13 +17,14 @@ final class MomentTextTest {
     void theSkipsOfOneFiringAreALine() {
         assertEquals(
                 List.of(
-                        "2026-11-30T03:10:00Z web1, web3: price skipped, held by web2, 42 s of its lease left, 18 s into its run"),
+                        "2026-11-30 03:10:00 web1, web3: price skipped, held by web2, 42 s of its lease left, 18 s into its run"),
                 MomentText.lines(Instant.EPOCH, List.of(skip("web1", 18_100), skip("web3", 18_140))));
     }
 
     @ParameterizedTest
     @CsvSource({
         "03:10, 2026-11-30T03:10:00Z",
+        "2026-11-01 03:10:00, 2026-11-01T03:10:00Z",
         "23:10, 2026-11-29T23:10:00Z",
         "2026-11-01T00:00:00Z, 2026-11-01T00:00:00Z"
     })

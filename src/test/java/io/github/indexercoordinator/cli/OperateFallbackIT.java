@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static io.github.indexercoordinator.testing.StatusPages.unwrapped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -81,7 +82,7 @@ final class OperateFallbackIT extends TwoStores {
         done("pause customer"); // so that there is a row to be looked at
         String database = mysql.tell("SELECT DATABASE()");
         assertEquals("1", mysql.tell("SELECT GET_LOCK('" + database + "|indexer_lock:customer', 0)"));
-        assertTrue(done("status").contains("that program closes its MySQL connection"), done("status"));
+        assertTrue(unwrapped(done("status")).contains("that program closes its MySQL connection"), done("status"));
         Spoken spoken = site.type("release customer --force");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode(), spoken.out());
         assertTrue(
@@ -126,8 +127,8 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void whatTheStoresAgreeInIsShownOnce() throws Exception {
         assertThat(done("status customer")).endsWith("""
-                INDEXER   STATE  HOLDER  LEFT  LAST RUN
-                customer  idle   -       -     none known
+                JOB       STATE  LAST RUN
+                customer  idle   no run recorded
 
                 No running node was found. This status was read directly from the lock stores.
                 """);
@@ -136,7 +137,7 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void whatTheStoresDifferInIsSaid() throws Exception {
         lockInMysql("customer", WEB2);
-        String text = done("status");
+        String text = done("status -v");
         assertTrue(text.contains("\ncustomer: free in redis, held by web2 in mysql\n"), text);
         JsonObject status = status();
         assertEquals("running", status.getString("state"));
@@ -148,7 +149,7 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void whatAnotherProgramHasWrittenReachesNoTerminal() throws Exception {
         site.probe.tell("set", "indexer_lock:customer", "x\u001b[2J", "PX", 60_000);
-        String text = done("status");
+        String text = done("status -v");
         assertTrue(text.contains("\ncustomer: held by 'x\\u001b[2J'"), text);
         assertFalse(text.contains("\u001b"), text);
     }
@@ -157,9 +158,9 @@ final class OperateFallbackIT extends TwoStores {
     void withoutRedisTheLocksAreShownAndTheRestIsUnknown() throws Exception {
         lockInMysql("customer", WEB2);
         site.redis.kill();
-        String text = done("status customer");
-        assertTrue(text.contains("customer  running  web2 "), text);
-        assertTrue(text.contains("\nredis is down, and jobs run without it: "), text);
+        String text = unwrapped(done("status customer"));
+        assertThat(text).containsPattern("customer  running  .* on web2");
+        assertTrue(text.contains("  redis is down, and jobs run without it: "), text);
         assertThat(done("status --json")).contains("\"missing\":[\"nodes\"]");
         JsonObject status = status();
         assertNull(status.getValue("skipped24h"));

@@ -27,7 +27,9 @@ final class PauseIT extends OneRedis {
     void allIsEveryIndexer() throws Exception {
         assertEquals("price: paused for 1 h\nstock: paused for 1 h\n", done("pause --all"));
         assertEquals("price: resumed\n", done("resume price"));
-        assertEquals("price: was not paused\nstock: resumed\n", done("resume --all"));
+        assertEquals("stock: resumed\n", done("resume --all"));
+        assertEquals("No job needed to be resumed.\n", done("resume --all"));
+        assertEquals("price: was not paused\n", done("resume price"));
     }
 
     @Test

@@ -59,8 +59,11 @@ final class RunsIT extends OneRedis {
         lost("0123456789abcdef", "revoked", at.plusSeconds(1));
         lost("bbbb", "taken", at.plusSeconds(3));
         String text = done("runs");
-        assertTrue(text.contains("0123456789abcdef  lock-lost: revoked by deploy@web2\n"), text);
+        assertTrue(text.contains("0123456789abcdef  cancelled by deploy@web2\n"), text);
         assertTrue(text.contains("bbbb              lock-lost: taken\n"), text);
+        assertThat(text).containsPattern("\n\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d  price ");
+        assertThat(done("runs --json")).contains("\"outcome\":\"lock-lost\",\"detail\":\"revoked by deploy@web2\"");
+        assertThat(site.type("logs price --run=0123456789abcdef").err()).contains("price cancelled by deploy@web2");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli;
 
+import static io.github.indexercoordinator.testing.StatusPages.unwrapped;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.store.link.LinkListener;
 import io.github.indexercoordinator.store.link.RedisAddress;
@@ -18,6 +21,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -30,15 +34,15 @@ final class StatusIT extends OneRedis {
     @Test
     void anUntouchedFleetIsIdle() throws Exception {
         assertEquals("""
-                No node is running, so triggers and schedules start no jobs [no-nodes]
-                  -> Start a node: systemctl start indexer-coordinator
+                critical  No node is running, so triggers and schedules start no jobs [no-nodes]
+                          -> Start a node: systemctl start indexer-coordinator
 
-                INDEXER  STATE  HOLDER  LEFT  LAST RUN
-                price    idle   -       -     none known
-                stock    idle   -       -     none known
+                JOB    STATE  LAST RUN
+                price  idle   no run recorded
+                stock  idle   no run recorded
 
                 No running node was found. This status was read directly from the lock stores.
-                """, done("status"));
+                """, site.type("status").out());
     }
 
     @Test
@@ -50,7 +54,9 @@ final class StatusIT extends OneRedis {
         assertEquals("web2", price.getString("holder"));
         assertEquals(42, price.getInteger("fence"));
         assertTrue(price.getInteger("remainingMs") > 50_000, price::encode);
-        assertTrue(done("status price").contains("running  web2    "), done("status price"));
+        assertThat(done("status")).contains("running  started on web2 ").doesNotContain("lease");
+        assertThat(done("status price")).contains("; lease expires in ");
+        assertThat(done("status -v")).contains("; lease expires in ");
     }
 
     @Test
@@ -82,14 +88,14 @@ final class StatusIT extends OneRedis {
                           -> If that program has exited: indexer-coordinator release price --force
                         """), text);
         assertEquals(0, site.type("release price --force").exitCode());
-        assertTrue(done("status").startsWith("INDEXER"), done("status"));
+        assertTrue(done("status").startsWith("No problems.\n"), done("status"));
     }
 
     @Test
     void aRunWhoseNodeIsGoneIsWaitedFor() throws Exception {
         begun(Duration.ofMinutes(5));
         assertEquals("waiting", status("price").getString("state"));
-        assertTrue(done("status").contains("started 5 min"), done("status"));
+        assertTrue(done("status").contains("started on web2 5 min"), done("status"));
     }
 
     @Test
@@ -98,7 +104,7 @@ final class StatusIT extends OneRedis {
         ended("succeeded", Duration.ofMinutes(3));
         assertEquals("idle", status("price").getString("state"));
         assertTrue(done("status").contains("succeeded 3 min"), done("status"));
-        assertTrue(done("status").contains(" ago after 2 min"), done("status"));
+        assertTrue(done("status").contains(" ago, took 2 min"), done("status"));
     }
 
     @Test
@@ -118,7 +124,7 @@ final class StatusIT extends OneRedis {
                 text.matches(
                         "(?s)price failed 10 times in a row, last on web2: SQLSTATE\\[HY000] \\[failing since 1970-.*"),
                 text);
-        assertTrue(text.contains("price    failing"), text);
+        assertTrue(text.contains("price  failing"), text);
         assertTrue(done("status price").contains("\n  one\n  two\n"), done("status price"));
     }
 
@@ -195,7 +201,7 @@ final class StatusIT extends OneRedis {
         connect("web3", site.configurationHash());
         begun(Duration.ofHours(5));
         lock("price", OWNER);
-        assertTrue(done("status").startsWith("INDEXER"), done("status"));
+        assertTrue(done("status").startsWith("No problems.\n"), done("status"));
         begun(Duration.ofHours(7));
         String text = done("status");
         assertTrue(text.startsWith("price has been running on web2 for more than 6 h, half of its timeout"), text);
@@ -259,7 +265,7 @@ final class StatusIT extends OneRedis {
     void aPauseThatMayBeForgottenStandsAtTheTop() throws Exception {
         connect("web3", site.configurationHash());
         assertEquals(0, site.type("pause price --for 2d --reason import").exitCode());
-        assertTrue(done("status").startsWith("INDEXER"), done("status"));
+        assertTrue(done("status").startsWith("No problems.\n"), done("status"));
         site.probe.remember("price", site.probe.ledger("price").put("pausedSince", millis(Duration.ofHours(25))));
         String text = done("status");
         assertTrue(
@@ -300,7 +306,7 @@ final class StatusIT extends OneRedis {
         } finally {
             site.probe.tell("config", "set", "maxmemory", 0);
         }
-        assertTrue(done("status").startsWith("INDEXER"), done("status"));
+        assertTrue(done("status").startsWith("No problems.\n"), done("status"));
     }
 
     @Test
@@ -378,8 +384,59 @@ final class StatusIT extends OneRedis {
         assertThat(text)
                 .contains("  NEXT (" + ZoneId.systemDefault().getId() + ")  LAST RUN\n")
                 .containsPattern(
-                        "\nprice +idle +- +- +[-\\d ]*\\d\\d:\\d\\d +none known\nstock +idle +- +- +- +none known\n")
+                        "\nprice +idle +[-\\d ]*\\d\\d:\\d\\d:00 +no run recorded\nstock +idle +- +no run recorded\n")
                 .doesNotContain("price:");
+    }
+
+    @Test
+    void anExpectedRunIsShownWithoutChangingTheJson() throws Exception {
+        site.close();
+        site = new OperationsSite(directory, "price: { expectEvery: 1h }, stock: { expectSchedule: '30 3 * * *' }");
+        begun(Duration.ofMinutes(5));
+        ended("succeeded", Duration.ofMinutes(3));
+        Instant started = Instant.parse(status("price").getJsonObject("lastRun").getString("startedAt"));
+
+        assertThat(done("status"))
+                .containsPattern("\nprice +idle +~[-\\d ]*"
+                        + TimeText.clock(started.plusSeconds(3600), started.plusSeconds(3600)))
+                .containsPattern("\nstock +idle +~[-\\d ]*\\d\\d:\\d\\d:00 ");
+        assertThat(status("stock").getValue("nextScheduledAt")).isNull();
+    }
+
+    @Test
+    void aDeploymentIsOneLineAndJobsKeepTheirOwnState() throws Exception {
+        begun(Duration.ofMinutes(5));
+        ended("succeeded", Duration.ofMinutes(3));
+        assertThat(site.type("pause stock").exitCode()).isZero();
+        for (String name : List.of("price", "stock", Deployment.LOCK)) {
+            lock(name, "web3:7:fedcba9876543210");
+        }
+
+        assertThat(done("status"))
+                .containsOnlyOnce("web3")
+                .contains("A deployment has been running on web3", "\nprice  idle    succeeded ", "\nstock  paused ");
+        assertThat(status("price").getString("state")).isEqualTo("running");
+    }
+
+    @Test
+    void aCancelledRunIsCalledCancelled() throws Exception {
+        begun(Duration.ofSeconds(30));
+        lock("price", OWNER);
+        done("cancel price");
+
+        assertThat(done("status"))
+                .containsPattern("\nprice +stopping +cancelled \\(by \\S+@web1\\) on web2 ")
+                .doesNotContain("revoked");
+    }
+
+    @Test
+    void aNamedJobShowsTheOutputOfItsSuccessfulRun() throws Exception {
+        begun(Duration.ofMinutes(5));
+        ended("succeeded", Duration.ofMinutes(3));
+        String run = JsonObject.of("runId", OwnerToken.runId(OWNER)).encode();
+        site.probe.tell("xadd", "indexer:history:outputs:price", "*", "event", run, "output", "42 rows\n");
+
+        assertThat(done("status price")).contains("Output of the last run of price:\n  42 rows\n");
     }
 
     @Test
@@ -395,9 +452,9 @@ final class StatusIT extends OneRedis {
         String text = done("status");
         assertTrue(
                 text.matches(
-                        "(?s).*stock +waiting .*; t-7 queued for [0-9]+ s, behind price on web2 \\(group catalog\\)\n.*"),
+                        "(?s).*stock +waiting .*; t-7 queued for [0-9]+ s; behind price on web2 \\(group catalog\\)\n.*"),
                 text);
-        assertThat(done("status stock")).contains("behind price").doesNotContain("running  web2");
+        assertThat(done("status stock")).contains("behind price").doesNotContainPattern("price +running");
     }
 
     @Test
@@ -468,10 +525,11 @@ final class StatusIT extends OneRedis {
                 .getJsonObject(0);
     }
 
+    /** Without line wrapping and severities. */
     private String done(String arguments) {
         Spoken spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        return spoken.out().replace("\r", "");
+        return unwrapped(spoken.out()).replaceAll("(?m)^(critical|warning) +", "");
     }
 
     private static long millis(Duration ago) {

@@ -16,7 +16,7 @@ final class WatchIT extends OneRedis {
     @Test
     void eachEventIsALineWithItsTime() throws Exception {
         try (OperationsSite.Typing typing = site.begin("watch")) {
-            awaitLine(typing, AT + " web9: price started, run r1");
+            awaitLine(typing, "2026-11-30 18:00:00.000 web9: price started, run r1");
         }
     }
 

@@ -40,9 +40,10 @@ final class OldNodeStatusIT {
 
                 assertThat(status(folder))
                         .startsWith("no lock store responds: ")
-                        .contains("; showing only what node web1 knows\n", "[store-down", "[failing")
-                        .containsPattern("\nfeed +unknown +- +- +failed on web1 ")
-                        .containsPattern("\nimport +running +web1 +\\d")
+                        .containsIgnoringWhitespaces("; showing only what node web1 knows")
+                        .contains("[store-down", "[failing")
+                        .containsPattern("\nfeed +unknown +failed on web1 ")
+                        .containsPattern("\nimport +running +.*web1")
                         .doesNotContain("paused");
                 assertThat(status(folder, "feed"))
                         .contains("\n  no such file\n")

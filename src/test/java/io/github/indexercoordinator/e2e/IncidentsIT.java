@@ -67,7 +67,7 @@ final class IncidentsIT {
         Problem problem = fleet.awaitProblem("failing", "invoices", "failed 2 times in a row, last on web2");
 
         assertThat(fleet.get("/api/status")).doesNotContain("SQLSTATE");
-        assertThat(fleet.command("status").text()).contains(ERROR);
+        assertThat(fleet.command("status").text()).containsIgnoringWhitespaces(ERROR);
         fleet.page.awaitText("#attention-list [data-subject=invoices]", ERROR);
         boolean outputIsRemote = fleet.store.equals("mysql");
         assertThat(problem.remedy().contains("The output is on web2")).isEqualTo(outputIsRemote);

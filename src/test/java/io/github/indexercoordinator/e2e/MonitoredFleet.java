@@ -152,7 +152,7 @@ final class MonitoredFleet implements AutoCloseable {
                 .singleElement()
                 .returns(problem.severity(), Problem::severity)
                 .returns(problem.remedy(), Problem::remedy);
-        assertThat(command("status").text()).contains(summaryPart, problem.remedy());
+        assertThat(command("status").text()).containsIgnoringWhitespaces(summaryPart, problem.remedy());
         assertThat(command("doctor").text()).contains(summaryPart);
         Result check = command("status", "--check");
         assertThat(check.text()).contains("[" + kind + "] " + subject);

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.StatusPages.unwrapped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -50,16 +51,16 @@ final class SeenByANodeIT {
         redis.kill();
         node.events().first("store-down", null);
 
-        String text = status(node, "");
+        String text = unwrapped(status(node, ""));
         assertThat(text)
                 .startsWith("no lock store responds: ")
                 .contains(
                         "only what node web1 knows",
                         "[store-down",
                         "price failed 2 times in a row, all on web1: SQLSTATE[HY000] *** gone away");
-        assertTrue(text.matches("(?s).*\nprice +unknown +- +- +failed on web1 .*"), text);
-        assertTrue(text.matches("(?s).*\nsearch +unknown +- +- +none known\n.*"), text);
-        assertTrue(text.matches("(?s).*\nstock +running +web1 +\\d+ s +started .*"), text);
+        assertTrue(text.matches("(?s).*\nprice +unknown +failed on web1 .*"), text);
+        assertTrue(text.matches("(?s).*\nsearch +unknown +unknown\n.*"), text);
+        assertTrue(text.matches("(?s).*\nstock +running +started on web1 .*"), text);
         assertTrue(status(node, " price").contains("\n  SQLSTATE[HY000] *** gone away\n"), status(node, " price"));
 
         JsonObject json = new JsonObject(status(node, " --json price"));
@@ -78,7 +79,7 @@ final class SeenByANodeIT {
         try {
             alone.request("price");
             String text = status(alone, "");
-            assertTrue(text.matches("(?s).*\nprice +running +web1 +\\d+ s +started .*\nstock +idle .*"), text);
+            assertTrue(text.matches("(?s).*\nprice +running +started on web1 .*\nstock +idle .*"), text);
             String moment = type(alone, "contention price --at " + Instant.now());
             assertTrue(moment.contains(" web1: price started, run "), moment);
         } finally {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static io.github.indexercoordinator.testing.StatusPages.unwrapped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
@@ -75,7 +76,7 @@ final class SickServerIT extends InstalledFleetSite {
         Files.createFile(fleet.file("go"));
 
         assertThat(waiting.awaitExit(1)).contains("  Error: the disk is full\n").doesNotContain("\\u000d", "799 of");
-        assertThat(fleet.operate("status")).contains(": Error: the disk is full [failing");
+        assertThat(unwrapped(fleet.operate("status"))).contains(": Error: the disk is full [failing");
         assertThat(fleet.operate("logs", "prices", "--full"))
                 .contains("Rebuilding with ***", "\n1 of 800", "799 of 800");
     }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.StatusPages.unwrapped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.cli.CommandLines;
@@ -76,7 +77,7 @@ final class StatusReportIT {
 
         awaitAgreement(node);
         assertThat(report(node).getString("source")).isEqualTo("stores");
-        assertThat(page(node, ""))
+        assertThat(unwrapped(page(node, "")))
                 .contains("access denied for ***", "behind import on web1 (group catalog)", ": audit");
         assertThat(page(node, "price"))
                 .contains("\n  access denied for ***\n")
@@ -89,11 +90,12 @@ final class StatusReportIT {
                 "the node has noticed the outage",
                 () -> report(node).getString("source").equals("node"));
         for (String text : List.of(page(node, ""), type(node, "status").text())) {
-            assertThat(text)
+            assertThat(unwrapped(text))
                     .startsWith("no lock store responds: ")
-                    .contains("; showing only what node web1 knows\n", "[store-down")
-                    .containsPattern("\nimport +running +web1 +\\d+ s +- +started ")
-                    .containsPattern("\nfeed +unknown +- +(2 d|47 h) ");
+                    .containsIgnoringWhitespaces("; showing only what node web1 knows")
+                    .contains("[store-down")
+                    .containsPattern("\nimport +running +- +started on web1 ")
+                    .containsPattern("\nfeed +unknown .* for (2 d|47 h): audit");
         }
         assertThat(page(node, "price")).contains("\n  access denied for ***\n");
         assertThat(job(report(node), "import").orElseThrow().getString("holder"))
@@ -117,7 +119,9 @@ final class StatusReportIT {
         runner.request("import", "t-1");
         ScriptedLauncher.Command run = runner.command("import");
         write("web1", KEPT);
-        assertThat(type(runner, "status").text()).as("before the reload").containsPattern("\nimport +running +web1 ");
+        assertThat(type(runner, "status").text())
+                .as("before the reload")
+                .containsPattern("\nimport +running .*on web1 ");
         runner.reloader().reload(named -> load("web1"));
         // This node has never had the job.
         Node other = start("web2", KEPT);
@@ -127,8 +131,8 @@ final class StatusReportIT {
             eventually(
                     node.name() + " lists the removed job", () -> isRemoved(report(node)) && isRemoved(overview(node)));
             assertThat(job(report(node), "unused")).isEmpty();
-            assertThat(page(node, ""))
-                    .containsPattern("\nimport +running +web1 .*; removed from the configuration\n")
+            assertThat(unwrapped(page(node, "")))
+                    .containsPattern("\nimport +running .*on web1 .*; removed from the configuration\n")
                     .contains("behind import on web1 (group catalog)");
         }
         assertThat(isRemoved(new JsonObject(type(other, "status import --json").text())))
@@ -144,7 +148,8 @@ final class StatusReportIT {
             assertThat(type(other, stop).exitCode()).isZero();
         }
         eventually("the run is asked to stop", () -> run.stopped().isComplete());
-        assertThat(type(other, "status").text()).containsPattern("\nimport +stopping +web1 ");
+        assertThat(unwrapped(type(other, "status").text()))
+                .containsPattern("\nimport +stopping .*cancelled .* on web1 ");
         run.exit(143);
 
         eventually(
@@ -171,8 +176,8 @@ final class StatusReportIT {
         eventually(
                 "the node's own view has it",
                 () -> report(node).getString("source").equals("node") && isRemoved(report(node)));
-        assertThat(type(node, "status import").text())
-                .containsPattern("\nimport +running +web1 .*; removed from the configuration\n");
+        assertThat(unwrapped(type(node, "status import").text()))
+                .containsPattern("\nimport +running .*on web1 .*; removed from the configuration\n");
     }
 
     private void awaitAgreement(Node node) throws Exception {
@@ -195,7 +200,7 @@ final class StatusReportIT {
     }
 
     private static String withoutTimes(String text) {
-        return text.replaceAll("\\d+ (s|h|d)\\b", "TIME").replaceAll(" +", " ");
+        return text.replace("just now", "0 s ago").replaceAll("\\s+", " ").replaceAll("\\d+ (s|h|d)\\b", "TIME");
     }
 
     private static boolean isRemoved(JsonObject answer) {

@@ -1,8 +1,13 @@
 package io.github.indexercoordinator.event;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,5 +29,17 @@ class TimeTextTest {
         assertEquals(passed, TimeText.of(time));
         assertEquals(left, TimeText.atMost(time));
         assertEquals(fine, TimeText.fine(time));
+    }
+
+    @Test
+    void absoluteTimesHaveOneForm() {
+        Instant moment = LocalDateTime.parse("2026-12-27T14:05:09.700")
+                .atZone(ZoneId.systemDefault())
+                .toInstant();
+
+        assertThat(TimeText.absolute(moment)).isEqualTo("2026-12-27 14:05:09");
+        assertThat(TimeText.withZone(moment)).matches("2026-12-27 14:05:09 \\S+");
+        assertThat(TimeText.clock(moment, moment.plusSeconds(60))).isEqualTo("14:05:09");
+        assertThat(TimeText.clock(moment, moment.plusSeconds(86_400))).isEqualTo("2026-12-27 14:05:09");
     }
 }

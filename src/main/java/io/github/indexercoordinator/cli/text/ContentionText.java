@@ -188,7 +188,7 @@ public record ContentionText(JsonObject contention, boolean coloured) {
 
     private static String skip(JsonObject skip) {
         String into = skip.getValue("intoRunMs") == null ? "" : ", " + length(skip, "intoRunMs") + " into its run";
-        return EventText.at(skip, EventText.SECOND) + " " + EventText.of(skip, "node") + ": "
+        return EventText.at(skip) + " " + EventText.of(skip, "node") + ": "
                 + EventReader.read(skip, Skipped.class)
                         .map(EventText::whySkipped)
                         .orElse("unknown") + into;

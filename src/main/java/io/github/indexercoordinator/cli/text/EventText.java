@@ -20,30 +20,38 @@ import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.monitor.history.RunHistory.RecordedRun;
 import io.vertx.core.json.JsonObject;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Events as a person reads them, a line each. */
 public final class EventText {
-    /** {@code 2026-11-30T04:10:00+01:00}. */
-    public static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX");
-    /** {@code 2026-11-30T04:10:00.123+01:00}. */
-    public static final DateTimeFormatter MILLISECOND = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX");
-
     private static final Pattern TIME = Pattern.compile("\\b\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
 
     private EventText() {}
 
     /** The line for an event. */
     public static String line(JsonObject event) {
+        return subject(event) + what(event);
+    }
+
+    /** The line for a run's latest event. Unlike that event alone, the run shows whether it was cancelled. */
+    public static String line(RecordedRun run) {
+        JsonObject latest = run.latest().json();
+        return subject(latest)
+                + run.end().map(end -> ended(outcome(run, end), end)).orElseGet(() -> what(latest));
+    }
+
+    private static String subject(JsonObject event) {
         String indexer = of(event, "indexer");
-        return of(event, "node") + ": " + (indexer.isEmpty() ? "" : indexer + " ") + what(event);
+        return of(event, "node") + ": " + (indexer.isEmpty() ? "" : indexer + " ");
     }
 
     /** The line without who it was and about what. */
@@ -59,12 +67,14 @@ public final class EventText {
         } else if (event instanceof Skipped skipped) {
             return "skipped, " + whySkipped(skipped);
         } else if (event instanceof Released released) {
-            return ended(released);
+            return ended(outcome(released), released);
         } else if (event instanceof LockRevoked revoked) {
-            return "revoked by " + revoked.by() + ", was held by "
+            return "cancelled by " + revoked.by() + ", was held by "
                     + revoked.holder().orElseGet(() -> owner(revoked.holderOwner()));
         } else if (event instanceof LockLost lost) {
-            return "lost its lock, " + lost.cause();
+            return lost.cause().equals(RunOutcome.REVOKED.label())
+                    ? "stopping, cancelled"
+                    : "lost its lock, " + lost.cause();
         } else if (event instanceof Queued queued) {
             return "queued, " + whyQueued(queued.reason());
         } else if (event instanceof StoreDown down) {
@@ -119,11 +129,11 @@ public final class EventText {
     }
 
     private static String owner(String token) {
-        return OwnerToken.revoked(token) ? "a revoked run" : token;
+        return OwnerToken.revoked(token) ? "a cancelled run" : token;
     }
 
     /** A socket lock has no result, and that of an exec of several jobs is not this job's. */
-    public static String outcome(Released end) {
+    private static String outcome(Released end) {
         RunKind kind = end.run().kind();
         if (kind == RunKind.HOLD) {
             return end.succeeded() ? "unlocked" : end.outcome().label();
@@ -131,8 +141,16 @@ public final class EventText {
         return kind.countsAsResult() ? end.outcome().label() : kind.description() + " " + end.outcome();
     }
 
-    private static String ended(Released end) {
-        return outcome(end)
+    /** How a run ended, which only the whole run can show for a cancelled one. */
+    public static String outcome(RecordedRun run, Released end) {
+        return run.cancellation()
+                .map(cancelled ->
+                        run.kind().countsAsResult() ? cancelled : run.kind().description() + " " + cancelled)
+                .orElseGet(() -> outcome(end));
+    }
+
+    private static String ended(String outcome, Released end) {
+        return outcome
                 + end.detail().map(detail -> " (" + detail + ")").orElse("")
                 + (end.duration().isZero() ? "" : " after " + TimeText.fine(end.duration()))
                 + end.exitCode()
@@ -157,23 +175,29 @@ public final class EventText {
                 .flatMap(code -> RunResult.of(code).signal());
     }
 
-    /** When it happened, for people: in the time of this host, with its offset. */
-    public static String at(JsonObject event, DateTimeFormatter format) {
-        try {
-            return format.format(Instant.parse(of(event, "at")).atZone(ZoneId.systemDefault()));
-        } catch (DateTimeException strange) { // anybody may publish events
-            return of(event, "at");
-        }
+    /** When the event happened, in this host's zone. */
+    public static String at(JsonObject event) {
+        return time(of(event, "at"), TimeText::absolute);
     }
 
-    /** A time in this host's zone, with its offset. */
-    public static String time(Instant moment) {
-        return SECOND.format(moment.atZone(ZoneId.systemDefault()));
+    /** Like {@link #at}, with milliseconds. */
+    public static String preciselyAt(JsonObject event) {
+        return time(
+                of(event, "at"),
+                at -> TimeText.absolute(at) + String.format(Locale.ROOT, ".%03d", at.get(ChronoField.MILLI_OF_SECOND)));
+    }
+
+    private static String time(String timestamp, Function<Instant, String> format) {
+        try {
+            return format.apply(Instant.parse(timestamp));
+        } catch (DateTimeException strange) { // anybody may publish events
+            return timestamp;
+        }
     }
 
     /** A text for people with the times in it as this host has them. */
     static String local(String text) {
-        return TIME.matcher(text).replaceAll(time -> at(new JsonObject().put("at", time.group()), SECOND));
+        return TIME.matcher(text).replaceAll(found -> time(found.group(), TimeText::absolute));
     }
 
     /** A time in whole seconds, rounded up so that what is still to come is never "0 s". */

@@ -53,7 +53,7 @@ public final class HolderText {
     /** The holder's node, that somebody has revoked it, or the token of a program that is none of ours. */
     public static String who(Holder holder) {
         return holder.revoked()
-                ? "a revoked run"
+                ? "a cancelled run"
                 : holder.node().orElseGet(() -> "'" + holder.ownerToken() + "' (an external program)");
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli.text;
 
+import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.monitor.status.Terminal;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -22,8 +23,9 @@ public final class MomentText {
      */
     public static List<String> lines(Instant moment, List<JsonObject> events) {
         if (events.isEmpty()) {
-            return List.of("No events in the " + AROUND.toMinutes() + " min before and after " + moment
-                    + ": nothing was triggered, or the history no longer covers that time.");
+            return List.of(
+                    "No events in the " + AROUND.toMinutes() + " min before and after " + TimeText.absolute(moment)
+                            + ": nothing was triggered, or the history no longer covers that time.");
         }
         Map<String, String> nodes = new LinkedHashMap<>();
         events.forEach(
@@ -35,8 +37,7 @@ public final class MomentText {
 
     /** The second and what happened in it, with a place between for who was in it. */
     private static String what(JsonObject event) {
-        return EventText.at(event, EventText.SECOND) + "\n" + EventText.of(event, "indexer") + " "
-                + EventText.what(event) + into(event);
+        return EventText.at(event) + "\n" + EventText.of(event, "indexer") + " " + EventText.what(event) + into(event);
     }
 
     private static String into(JsonObject event) {

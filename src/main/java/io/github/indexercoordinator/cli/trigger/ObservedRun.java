@@ -80,7 +80,7 @@ record ObservedRun(long fence, String triggerId, Origin origin, Stage stage, Run
             return Verdict.result(ExitCode.DONE, outcome.label());
         }
         if (outcome.equals(RunOutcome.LOCK_LOST) || outcome.equals(RunOutcome.REVOKED)) {
-            return Verdict.result(ExitCode.LOCK_LOST, outcome.label());
+            return Verdict.result(ExitCode.LOCK_LOST, outcome.text());
         }
         return Verdict.result(ExitCode.RUN_FAILED, error.isEmpty() ? outcome.label() : outcome + ": " + error);
     }

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -60,6 +61,16 @@ public final class RunHistory {
 
         public Optional<Released> end() {
             return latest.as(Released.class);
+        }
+
+        /** {@code cancelled by alice@web1}, if an operator revoked its lock before it could complete. */
+        public Optional<String> cancellation() {
+            String revoked = RunOutcome.REVOKED.label();
+            return lossCause
+                    .filter(cause -> cause.startsWith(revoked))
+                    .filter(cause ->
+                            end().filter(end -> end.outcome().completed()).isEmpty())
+                    .map(cause -> RunOutcome.REVOKED.text() + cause.substring(revoked.length()));
         }
     }
 

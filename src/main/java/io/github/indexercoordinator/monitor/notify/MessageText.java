@@ -7,7 +7,6 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -145,7 +144,7 @@ record MessageText(String node, String dashboard, Predicate<String> isJob, NextS
         Problem problem = item.problem();
         List<String> lines =
                 new ArrayList<>(List.of("Severity: " + problem.severity().label()));
-        problem.since().ifPresent(since -> lines.add("Since: " + since.truncatedTo(ChronoUnit.SECONDS)));
+        problem.since().ifPresent(since -> lines.add("Since: " + TimeText.withZone(since)));
         item.run().ifPresent(run -> lines.add("Duration: " + TimeText.fine(run.duration())));
         item.run().flatMap(FailedRun::exitCode).ifPresent(code -> lines.add("Exit code: " + code));
         if (!problem.output().isEmpty()) {

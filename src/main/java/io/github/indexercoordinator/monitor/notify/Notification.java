@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.notify;
 
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import java.util.List;
 import java.util.Locale;
@@ -42,17 +43,17 @@ record Notification(Status status, List<Item> items) {
     /** A single line without job output or control characters, safe for a mail header. */
     String title() {
         Item first = items.get(0);
+        if (first.problem().is(ProblemKind.TEST)) {
+            return PrintableText.escaped(
+                    "[indexer-coordinator] test message from " + first.problem().subject());
+        }
+        String heading = status == Status.OPENED ? first.problem().severity().label() : status.label();
         String how = first.resolution()
                 .filter(end -> end != Resolution.RECOVERED)
                 .map(end -> ", " + end.label())
                 .orElse("");
         String others = items.size() > 1 ? " and " + (items.size() - 1) + " more" : "";
         return PrintableText.escaped("[indexer-coordinator] %s: %s (%s%s)%s"
-                .formatted(
-                        status.label(),
-                        first.problem().subject(),
-                        first.problem().kind(),
-                        how,
-                        others));
+                .formatted(heading, first.problem().subject(), first.problem().kind(), how, others));
     }
 }

@@ -39,7 +39,7 @@ final class ExecFailedRule implements HealthRule {
     }
 
     private Problem problem(Deployment.Failure failure) {
-        String what = Map.of(RunOutcome.NONE, "died", RunOutcome.FAILED, "failed", RunOutcome.REVOKED, "was revoked")
+        String what = Map.of(RunOutcome.NONE, "died", RunOutcome.FAILED, "failed", RunOutcome.REVOKED, "was cancelled")
                 .getOrDefault(failure.outcome(), "was interrupted");
         return Problem.critical(
                         kind(),

@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Reads the output that {@code status JOB} shows above the table. */
 public record JobOutputs(History history) {
     /**
-     * By job, the output of the last failed run if the job is failing, otherwise that of its current run. Nothing is
+     * By job, the output of the last failed run if the job is failing, otherwise that of its newest run. Nothing is
      * read for a list of all jobs, which would become too long. Never fails.
      *
      * @param whole the report before the named jobs were selected
@@ -35,7 +35,7 @@ public record JobOutputs(History history) {
         if (job.isFailing()) {
             return read(job.name(), job.ofLastRun("failingRun"), job.ofLastRun("failingNode"));
         }
-        return job.isHeldByLastRun() && job.lastRunKind() == RunKind.JOB
+        return !job.ofLastRun("runId").isEmpty() && job.lastRunKind() == RunKind.JOB
                 ? read(job.name(), job.ofLastRun("runId"), job.ofLastRun("node"))
                 : Future.succeededFuture(Optional.empty());
     }

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.snapshot.SignOfLife;
 import io.github.indexercoordinator.monitor.status.TextTable.Cell;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,17 +16,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/** Formats the jobs of a report, one per line. */
+/** Formats the jobs of a report. A deployment holds every lock, so the jobs are shown as they would be without it. */
 final class JobTable {
     private final List<JobReport> jobs;
     private final Instant now;
     private final Set<String> overdue;
+    private final StatusReport.Outlook outlook;
     private final boolean coloured;
+    private final boolean showsLeases;
 
-    JobTable(StatusReport report, boolean coloured) {
+    JobTable(StatusReport report, boolean coloured, boolean showsLeases) {
         this.coloured = coloured;
+        this.showsLeases = showsLeases;
+        outlook = report.outlook();
         jobs = report.jobs();
         now = report.at();
         overdue = report.problems().stream()
@@ -35,33 +41,36 @@ final class JobTable {
     }
 
     List<String> lines() {
-        boolean scheduled = jobs.stream().anyMatch(job -> nextSlot(job).isPresent());
-        List<String> titles = new ArrayList<>(List.of("INDEXER", "STATE", "HOLDER", "LEFT"));
-        if (scheduled) {
+        boolean hasNext = jobs.stream().anyMatch(job -> next(job).isPresent());
+        List<String> titles = new ArrayList<>(List.of("JOB", "STATE"));
+        if (hasNext) {
             titles.add("NEXT (" + ZoneId.systemDefault().getId() + ")");
         }
         titles.add("LAST RUN");
         TextTable table = new TextTable(coloured);
         table.head(titles.toArray(String[]::new));
         for (JobReport job : jobs) {
-            List<Cell> row = new ArrayList<>(
-                    List.of(Cell.plain(job.name()), state(job), Cell.plain(holder(job)), Cell.plain(left(job))));
-            if (scheduled) {
-                row.add(Cell.plain(
-                        nextSlot(job).map(slot -> TimeText.clock(slot, now)).orElse("-")));
+            List<Cell> row = new ArrayList<>(List.of(Cell.plain(job.name()), state(job)));
+            if (hasNext) {
+                row.add(Cell.plain(next(job).orElse("-")));
             }
-            row.add(Cell.plain(lastRun(job) + pending(job) + pause(job) + remarks(job)));
+            row.add(Cell.plain(details(job)));
             table.row(row.toArray(Cell[]::new));
         }
-        return table.lines();
+        return table.wrappedLines();
     }
 
-    private static Optional<Instant> nextSlot(JobReport job) {
-        return job.fields().instant("nextScheduledAt");
+    /** The next scheduled run, or with a tilde, the next expected one. */
+    private Optional<String> next(JobReport job) {
+        return job.fields()
+                .instant("nextScheduledAt")
+                .map(slot -> TimeText.clock(slot, now))
+                .or(() -> Optional.ofNullable(outlook.expectedRuns().get(job.name()))
+                        .map(due -> "~" + TimeText.clock(due, now)));
     }
 
     private Cell state(JobReport job) {
-        String state = job.fields().flag("stopping") ? "stopping" : job.fields().text("state");
+        String state = stateName(job);
         return switch (state) {
             case "idle" -> overdue.contains(job.name()) ? new Cell("overdue", Style.fg_red) : Cell.plain(state);
             case "running" -> new Cell(state, Style.fg_green);
@@ -70,31 +79,37 @@ final class JobTable {
         };
     }
 
-    private static String holder(JobReport job) {
-        if (job.fields().flag("stopping")) {
-            return job.ofLastRun("node");
+    private String stateName(JobReport job) {
+        if (!outlook.isDeploying(job)) {
+            return job.fields().flag("stopping") ? "stopping" : job.fields().text("state");
         }
-        if (!job.isHeld()) {
-            return "-";
+        if (job.fields().object("paused").isPresent()) {
+            return "paused";
         }
-        String node = job.fields().text("holder");
-        return node.isEmpty() ? "'" + job.fields().text("holderOwner") + "'" : node;
+        if (job.fields().object("waiting").isPresent()) {
+            return "waiting";
+        }
+        return job.isFailing() ? "failing" : "idle";
     }
 
-    private static String left(JobReport job) {
-        return job.isHeld()
-                ? remaining(job.fields()).orElse("no expiry")
-                : job.fields().object("paused").flatMap(JobTable::remaining).orElse("-");
-    }
-
-    private static Optional<String> remaining(JsonFields lockOrPause) {
-        return lockOrPause.millis("remainingMs").map(TimeText::atMost);
+    private String details(JobReport job) {
+        List<String> parts = new ArrayList<>(List.of(lastRun(job)));
+        if (job.fields().flag("retryPending") && (!job.isHeld() || outlook.isDeploying(job))) {
+            parts.add("a retry is pending");
+        }
+        queued(job).or(() -> otherHolder(job)).ifPresent(parts::add);
+        job.fields().object("paused").map(JobTable::pause).ifPresent(parts::add);
+        lease(job).ifPresent(parts::add);
+        if (job.fields().flag("removed")) {
+            parts.add("removed from the configuration");
+        }
+        return String.join("; ", parts);
     }
 
     private String lastRun(JobReport job) {
         RunOutcome outcome = RunOutcome.decode(job.ofLastRun("outcome"), job.ofLastRun("detail"));
         if (job.lastRun().isEmpty() || outcome.neverStarted()) {
-            return "none known";
+            return job.isCurrent() ? "no run recorded" : "unknown";
         }
         JsonFields run = job.lastRun().get();
         RunKind kind = job.lastRunKind();
@@ -102,53 +117,74 @@ final class JobTable {
         String where = " on " + run.text("node");
         if (!kind.countsAsResult()) {
             String holder = kind == RunKind.HOLD ? RunKind.program(run.text("source")) : kind.description();
-            return "locked by " + holder + where + " " + since(start) + " ago";
+            return "locked by " + holder + where + " " + ago(start);
         }
         String exec = kind == RunKind.EXEC ? "exec " : "";
         if (outcome.isRecorded()) {
             Instant end = run.instant("endedAt").orElse(Instant.EPOCH);
-            // A failure's reason is among the problems.
-            String why = run.text("detail").isEmpty() || job.isFailing() ? "" : " (" + run.text("detail") + ")";
-            return exec + outcome + why + (outcome.succeeded() ? "" : where) + " " + since(end) + " ago after "
-                    + TimeText.of(Duration.between(start, end));
+            return exec + result(job, outcome) + (outcome.succeeded() ? "" : where) + " " + ago(end) + ", took "
+                    + TimeText.fine(Duration.between(start, end));
         }
-        String started = exec + "started " + since(start) + " ago";
+        String started = exec + "started" + where + " " + ago(start);
         return job.isHeldByLastRun()
                 ? started
-                : started + where + (job.isCurrent() ? ", no result was recorded" : ", current state unknown");
+                : started + (job.isCurrent() ? "; no result was recorded" : "; current state unknown");
     }
 
-    /** The run that is to follow, and what keeps the job from starting. */
-    private String pending(JobReport job) {
-        String retry = !job.isHeld() && job.fields().flag("retryPending") ? "; a retry is pending" : "";
-        String blocker = job.fields().text("blockedBy");
-        Optional<JsonFields> waiting = job.fields().object("waiting");
-        if (waiting.isPresent()) {
-            String trigger = waiting.get().text("triggerId");
-            return retry + "; " + (trigger.isEmpty() ? "one more run" : trigger) + " queued"
-                    + waiting.get()
-                            .instant("since")
-                            .map(at -> " for " + since(at))
-                            .orElse("")
-                    + (blocker.isEmpty() ? "" : ", behind " + blocker);
+    private static String result(JobReport job, RunOutcome outcome) {
+        String detail = job.ofLastRun("detail");
+        if (outcome.equals(RunOutcome.REVOKED) && !detail.isEmpty()) {
+            return outcome.text() + " (by " + detail + ")";
         }
-        boolean heldByOtherRun =
-                !job.isHeldByLastRun() && !job.fields().text("holder").isEmpty();
-        return retry + (heldByOtherRun && !blocker.isEmpty() ? "; locked by " + blocker : "");
+        // A failure's reason is among the problems.
+        return outcome.text() + (detail.isEmpty() || job.isFailing() ? "" : " (" + detail + ")");
     }
 
-    private static String pause(JobReport job) {
-        return job.fields()
-                .object("paused")
-                .map(pause -> "; paused by " + pause.text("by") + " for "
-                        + remaining(pause).orElse("?")
-                        + (pause.text("reason").isEmpty() ? "" : ": " + pause.text("reason")))
-                .orElse("");
+    /** The run that is to follow, and what keeps it from starting. */
+    private Optional<String> queued(JobReport job) {
+        String blocker = outlook.isDeploying(job) ? "" : job.fields().text("blockedBy");
+        return job.fields().object("waiting").map(waiting -> {
+            String trigger = waiting.text("triggerId");
+            return (trigger.isEmpty() ? "one more run" : trigger) + " queued"
+                    + waiting.instant("since").map(at -> " for " + since(at)).orElse("")
+                    + (blocker.isEmpty() ? "" : "; behind " + blocker);
+        });
     }
 
-    private static String remarks(JobReport job) {
-        return job.signOfLife().map(sign -> "; " + sign.text()).orElse("")
-                + (job.fields().flag("removed") ? "; removed from the configuration" : "");
+    private Optional<String> otherHolder(JobReport job) {
+        if (!job.isHeld() || job.isHeldByLastRun() || job.fields().flag("stopping") || outlook.isDeploying(job)) {
+            return Optional.empty();
+        }
+        return Stream.of("blockedBy", "holder", "holderOwner")
+                .map(job.fields()::text)
+                .filter(holder -> !holder.isEmpty())
+                .findFirst()
+                .map(holder -> "locked by " + holder);
+    }
+
+    private static String pause(JsonFields pause) {
+        return "paused by " + pause.text("by") + " for " + remaining(pause).orElse("?")
+                + (pause.text("reason").isEmpty() ? "" : ": " + pause.text("reason"));
+    }
+
+    /** Missed heartbeats are always shown, because the job may not be running any more. */
+    private Optional<String> lease(JobReport job) {
+        Optional<SignOfLife> sign = job.signOfLife();
+        if (!showsLeases || !job.isHeld()) {
+            return sign.filter(seen -> !seen.alive() && !outlook.isDeploying(job))
+                    .map(SignOfLife::text);
+        }
+        return Optional.of(
+                remaining(job.fields()).map(left -> "lease expires in " + left).orElse("the lock has no expiry")
+                        + sign.map(seen -> ", " + seen.text()).orElse(""));
+    }
+
+    private static Optional<String> remaining(JsonFields lockOrPause) {
+        return lockOrPause.millis("remainingMs").map(TimeText::atMost);
+    }
+
+    private String ago(Instant moment) {
+        return moment.plusSeconds(1).isAfter(now) ? "just now" : since(moment) + " ago";
     }
 
     private String since(Instant moment) {

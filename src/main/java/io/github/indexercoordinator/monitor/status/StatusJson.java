@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.status;
 
 import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
@@ -8,6 +9,7 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.Blockers;
+import io.github.indexercoordinator.monitor.fleet.snapshot.DueTime;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.fleet.snapshot.SignOfLife;
@@ -66,7 +68,7 @@ final class StatusJson {
     StatusReport write(List<Problem> problems) {
         Optional<String> onlyThisNode = whyOnlyThisNode();
         String node = fleet.configuration().node();
-        return new StatusReport(new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("at", fleet.at().toString())
                 .put("node", node)
                 .put("source", onlyThisNode.isPresent() ? StatusReport.FROM_NODE : StatusReport.FROM_STORES)
@@ -88,7 +90,25 @@ final class StatusJson {
                                 .map(nodes -> array(nodes.live(), this::node))
                                 .orElse(null))
                 .put("gone", fleet.nodes().map(StatusJson::gone).orElse(null))
-                .put("nodeNotes", new JsonArray(nodeNotes())));
+                .put("nodeNotes", new JsonArray(nodeNotes()));
+        return new StatusReport(json, outlook());
+    }
+
+    private StatusReport.Outlook outlook() {
+        Map<String, Instant> expected = new HashMap<>();
+        fleet.jobs()
+                .forEach(job -> job.settings()
+                        .policy()
+                        .expectSchedule()
+                        .map(this::nextSlot)
+                        .or(() -> job.due().map(DueTime::at))
+                        .ifPresent(at -> expected.put(job.name(), at)));
+        return new StatusReport.Outlook(
+                expected, fleet.sharedLocks().get(Deployment.LOCK).flatMap(LockStatus::holder));
+    }
+
+    private Instant nextSlot(Schedule schedule) {
+        return nextSlots.computeIfAbsent(schedule, key -> schedule.next(fleet.at()));
     }
 
     static String showingOnly(String why, String node) {
@@ -156,9 +176,7 @@ final class StatusJson {
     private JsonObject job(JobStatus job) {
         LockStatus lock = job.isCurrent() ? job.lock() : lastKnown(job);
         Optional<SignOfLife> sign = job.signOfLife();
-        Optional<Instant> next = job.settings()
-                .schedule()
-                .map(schedule -> nextSlots.computeIfAbsent(schedule, key -> schedule.next(fleet.at())));
+        Optional<Instant> next = job.settings().schedule().map(this::nextSlot);
         JsonObject json = new JsonObject()
                 .put("indexer", job.name())
                 .put("state", lock.state().label())

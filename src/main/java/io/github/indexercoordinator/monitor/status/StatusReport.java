@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.status;
 
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.vertx.core.json.JsonArray;
@@ -14,8 +15,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The fleet's problems, jobs, nodes and stores. The report is its public JSON document, and all text is formatted from
- * that, so a report that came over HTTP is as good as one from the lock stores. Fields that an older node does not send
+ * The fleet's problems, jobs, nodes and stores. The report is its public JSON document, and the text is formatted from
+ * that and an optional {@link Outlook}, so a report can also come over HTTP. Fields that an older node does not send
  * count as unknown. Immutable.
  */
 public final class StatusReport {
@@ -23,9 +24,35 @@ public final class StatusReport {
     static final String FROM_NODE = "node";
 
     private final JsonFields fields;
+    private final Outlook outlook;
+
+    /**
+     * What the text shows in addition to the document. A report that came over HTTP has none.
+     *
+     * @param expectedRuns by job, when a run is next expected that no node schedules
+     * @param deployment the holder of a running {@code exec --all}
+     */
+    record Outlook(Map<String, Instant> expectedRuns, Optional<Holder> deployment) {
+        static final Outlook NONE = new Outlook(Map.of(), Optional.empty());
+
+        boolean isDeploying(JobReport job) {
+            return deployment
+                    .filter(holder -> holder.ownerToken().equals(job.fields().text("holderOwner")))
+                    .isPresent();
+        }
+    }
 
     StatusReport(JsonObject json) {
+        this(json, Outlook.NONE);
+    }
+
+    StatusReport(JsonObject json, Outlook outlook) {
         fields = new JsonFields(json);
+        this.outlook = outlook;
+    }
+
+    Outlook outlook() {
+        return outlook;
     }
 
     /** A copy of the document. It includes job output, but no commands. */
@@ -100,12 +127,13 @@ public final class StatusReport {
                 .filter(problem -> !hidden.contains(problem.text("subject")))
                 .map(JsonFields::json)
                 .toList();
-        return new StatusReport(toJson().put("indexers", new JsonArray(jobs)).put("problems", new JsonArray(problems)));
+        return new StatusReport(
+                toJson().put("indexers", new JsonArray(jobs)).put("problems", new JsonArray(problems)), outlook);
     }
 
     /** Replaces each line of job output. An empty result removes the line. */
     public StatusReport mapOutput(UnaryOperator<String> replacement) {
-        StatusReport copy = new StatusReport(toJson());
+        StatusReport copy = new StatusReport(toJson(), outlook);
         copy.fields.objects("problems").forEach(problem -> replace(problem, "output", replacement));
         copy.jobs().forEach(job -> job.lastRun().ifPresent(run -> replace(run, "error", replacement)));
         return copy;

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.status;
 
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.OutputPart;
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.status.TextTable.Cell;
@@ -18,18 +19,25 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /**
- * Formats a report for a terminal: the problems, then the jobs, the application locks and the nodes.
+ * Formats a report for a terminal: the problems, then the jobs, the application locks and the nodes. No line is longer
+ * than {@link LineWrap#WIDTH}.
  *
  * @param outputs see {@link JobOutputs#of}
+ * @param verbose whether leases are shown for a list of jobs too
  */
-public record StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured) {
+public record StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured, boolean verbose) {
+    public StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured) {
+        this(report, outputs, coloured, /* verbose= */ false);
+    }
+
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        report.partial().ifPresent(why -> lines.addAll(List.of(new Cell(why, Style.fg_red).styled(coloured), "")));
+        report.partial().ifPresent(why -> lines.addAll(banner(new Cell(why, Style.fg_red))));
         lines.addAll(new ProblemsText(report, outputs, coloured).lines());
-        lines.addAll(new JobTable(report, coloured).lines());
-        for (List<String> section :
-                List.of(perJob(StatusText::magento), programs(), perJob(StatusText::storeDifference), nodes())) {
+        report.outlook().deployment().ifPresent(holder -> lines.addAll(banner(deployment(holder))));
+        lines.addAll(new JobTable(report, coloured, showsLeases()).lines());
+        List<String> storeDifferences = showsLeases() ? perJob(StatusText::storeDifference) : List.of();
+        for (List<String> section : List.of(perJob(StatusText::magento), programs(), storeDifferences, nodes())) {
             if (!section.isEmpty()) {
                 lines.add("");
                 lines.addAll(section);
@@ -38,13 +46,41 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         return lines;
     }
 
+    private boolean showsLeases() {
+        return verbose || report.jobs().size() == 1;
+    }
+
+    private List<String> banner(Cell text) {
+        return Stream.concat(TextTable.paragraph(text, coloured).stream(), Stream.of(""))
+                .toList();
+    }
+
+    private Cell deployment(Holder holder) {
+        if (holder.revoked()) {
+            return new Cell("A cancelled deployment is stopping. No job starts until it has stopped.", Style.fg_yellow);
+        }
+        String since =
+                holder.runningFor().map(time -> " for " + TimeText.of(time)).orElse("");
+        String silence = report.jobs().stream()
+                .filter(report.outlook()::isDeploying)
+                .flatMap(job -> job.signOfLife().stream())
+                .findFirst()
+                .filter(sign -> !sign.alive())
+                .map(sign -> "; " + sign.text())
+                .orElse("");
+        return new Cell(
+                "A deployment has been running on " + holder.node().orElse("an unknown server") + since + silence
+                        + ". No job starts until it ends.",
+                Style.fg_yellow);
+    }
+
     /** A line for each job that has a remark. */
     private List<String> perJob(Function<JobReport, String> remarks) {
         List<String> lines = new ArrayList<>();
         for (JobReport job : report.jobs()) {
             String remark = remarks.apply(job);
             if (!remark.isEmpty()) {
-                lines.add(Terminal.text(job.name() + ": " + remark));
+                lines.addAll(TextTable.paragraph(Cell.plain(job.name() + ": " + remark), coloured));
             }
         }
         return lines;
@@ -84,7 +120,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
     private static String holder(JsonFields lock) {
         String owner = lock.text("holderOwner");
         if (OwnerToken.revoked(owner)) {
-            return "a revoked run";
+            return "a cancelled run";
         }
         return lock.text("holder").isEmpty() ? "'" + owner + "' (an external program)" : lock.text("holder");
     }
@@ -105,7 +141,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
                     Cell.plain((program.isEmpty() ? "" : program + " on ") + holder(lock)),
                     Cell.plain(heldFor.map(TimeText::of).orElse("-")));
         }
-        return table.lines();
+        return table.wrappedLines();
     }
 
     private List<String> nodes() {
@@ -124,8 +160,9 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
             table.row(Cell.plain(node), Cell.plain("-"), new Cell("gone" + since, Style.fg_red));
         }
         return Stream.concat(
-                        table.lines().stream(),
-                        report.fields().list("nodeNotes", String.class).stream().map(Terminal::text))
+                        table.wrappedLines().stream(),
+                        report.fields().list("nodeNotes", String.class).stream()
+                                .flatMap(note -> TextTable.paragraph(Cell.plain(note), coloured).stream()))
                 .toList();
     }
 

@@ -3,11 +3,13 @@ package io.github.indexercoordinator.monitor.status;
 import io.github.indexercoordinator.event.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /** A table for a person: columns as wide as they must be, two blanks between them. */
 public final class TextTable {
+    /** In {@link #wrappedLines}, a longer cell does not widen its column. */
+    private static final int MAX_COLUMN_WIDTH = 32;
+
     private final boolean coloured;
     private final List<List<Cell>> rows = new ArrayList<>();
 
@@ -44,32 +46,70 @@ public final class TextTable {
 
     /** The lines, none of which ends with blanks. */
     public List<String> lines() {
-        int columns = rows.stream().mapToInt(List::size).max().orElse(0);
-        int[] widths = IntStream.range(0, columns).map(this::width).toArray();
-        return rows.stream().map(row -> line(row, widths)).toList();
+        int[] starts = columnStarts(Integer.MAX_VALUE);
+        return rows.stream().map(row -> line(row, starts)).toList();
     }
 
-    private String line(List<Cell> row, int[] widths) {
+    /** Like {@link #lines}, within {@link LineWrap#WIDTH}. Nothing is cut: a long row continues on further lines. */
+    List<String> wrappedLines() {
+        int[] starts = columnStarts(MAX_COLUMN_WIDTH);
+        return rows.stream()
+                .flatMap(row -> wrapped(row, starts).lines())
+                .map(String::stripTrailing)
+                .toList();
+    }
+
+    /** A paragraph without columns, within {@link LineWrap#WIDTH}. */
+    static List<String> paragraph(Cell text, boolean coloured) {
+        TextTable table = new TextTable(coloured);
+        table.row(text);
+        return table.wrappedLines();
+    }
+
+    private String line(List<Cell> row, int[] starts) {
         StringBuilder line = new StringBuilder();
         for (int column = 0; column < row.size(); column++) {
-            Cell cell = row.get(column);
-            boolean last = column == row.size() - 1;
-            line.append(cell.styled(coloured))
-                    .append(
-                            last
-                                    ? ""
-                                    : " "
-                                            .repeat(widths[column]
-                                                    + 2
-                                                    - cell.text().length()));
+            line.append(padded(row.get(column), starts[column + 1] - starts[column]));
         }
         return line.toString().stripTrailing();
     }
 
-    private int width(int column) {
+    private String wrapped(List<Cell> row, int[] starts) {
+        StringBuilder text = new StringBuilder();
+        for (int column = 0; column < row.size(); column++) {
+            Cell cell = row.get(column);
+            boolean last = column == row.size() - 1;
+            if (!last && cell.text().length() <= MAX_COLUMN_WIDTH) {
+                text.append(padded(cell, starts[column + 1] - starts[column]));
+            } else {
+                LineWrap.lines(cell.text(), starts[column])
+                        .forEach(line -> text.append(new Cell(line, cell.style()).styled(coloured))
+                                .append('\n'));
+                text.append(last ? "" : " ".repeat(starts[column + 1]));
+            }
+        }
+        return text.toString();
+    }
+
+    private String padded(Cell cell, int width) {
+        return cell.styled(coloured) + " ".repeat(width - cell.text().length());
+    }
+
+    /** Where each column starts, and where one more would. */
+    private int[] columnStarts(int maxWidth) {
+        int columns = rows.stream().mapToInt(List::size).max().orElse(0);
+        int[] starts = new int[columns + 1];
+        for (int column = 0; column < columns; column++) {
+            starts[column + 1] = starts[column] + width(column, maxWidth) + 2;
+        }
+        return starts;
+    }
+
+    private int width(int column, int maxWidth) {
         return rows.stream()
                 .filter(row -> column < row.size())
                 .mapToInt(row -> row.get(column).text().length())
+                .filter(length -> length <= maxWidth)
                 .max()
                 .orElse(0);
     }

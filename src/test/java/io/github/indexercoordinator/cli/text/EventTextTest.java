@@ -18,8 +18,8 @@ final class EventTextTest {
                 "{'event':'lock-won','runId':'r1'}                                   | started, run r1",
                 "{'event':'skipped','reason':'held','holder':'web2','remainingMs':1} | skipped, held by web2, 1 s of its lease left",
                 "{'event':'skipped','reason':'held','holder':null,'holderOwner':'x'} | skipped, held by x",
-                "{'event':'skipped','reason':'held','holder':null,'holderOwner':'revoked:web2:7:0123456789abcdef'} | skipped, held by a revoked run",
-                "{'event':'lock-revoked','by':'a@b','holder':'web2'}                 | revoked by a@b, was held by web2",
+                "{'event':'skipped','reason':'held','holder':null,'holderOwner':'revoked:web2:7:0123456789abcdef'} | skipped, held by a cancelled run",
+                "{'event':'lock-revoked','by':'a@b','holder':'web2'}                 | cancelled by a@b, was held by web2",
                 "{'event':'lock-won','reason':'takeover','previousNode':'web2','runId':'r1'} | took over from web2, run r1",
                 "{'event':'skipped','reason':'duplicate','holder':null}              | skipped, duplicate",
                 "{'event':'skipped','reason':'unavailable'}                          | skipped, lock store unavailable",
@@ -47,8 +47,7 @@ final class EventTextTest {
         TimeZone here = TimeZone.getDefault();
         TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
         try {
-            assertEquals(
-                    "since 2026-12-18T12:04:05+09:00, often", EventText.local("since 2026-12-18T03:04:05.678Z, often"));
+            assertEquals("since 2026-12-18 12:04:05, often", EventText.local("since 2026-12-18T03:04:05.678Z, often"));
         } finally {
             TimeZone.setDefault(here);
         }

@@ -75,7 +75,7 @@ final class ChannelIT {
         MimeMessage mail = sink.mails().get(0);
         assertThat(mail.getHeader("Bcc")).isNull();
         assertThat(mail.getSubject())
-                .startsWith("[indexer-coordinator] opened: feed")
+                .startsWith("[indexer-coordinator] critical: feed")
                 .doesNotContain("Größe");
         assertThat(mail.getContent()).asString().contains("Größe \"x\" <!channel>");
     }

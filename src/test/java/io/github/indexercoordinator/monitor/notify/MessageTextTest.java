@@ -33,7 +33,7 @@ final class MessageTextTest {
                         Notification.Status.OPENED,
                         List.of(new Notification.Item(problem, Optional.empty(), Optional.of(run))))))
                 .isEqualTo("""
-        [indexer-coordinator] opened: feed (failing)
+        [indexer-coordinator] critical: feed (failing)
 
         feed failed on web2
         Severity: critical

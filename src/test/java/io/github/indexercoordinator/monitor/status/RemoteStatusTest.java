@@ -53,7 +53,7 @@ final class RemoteStatusTest {
 
         assertThat(String.join("\n", new StatusText(report, Map.of(), /* coloured= */ false).lines()))
                 .contains("showing only what node old1 knows", "bad failed on old1", "t2 queued", "paused by ann")
-                .containsPattern("\nslow +running +old1 +59 s ");
+                .containsPattern("\nslow +running +.*old1");
         assertThat(CheckResult.of(report, configuration()).state()).isEqualTo(CheckResult.State.CRITICAL);
     }
 

@@ -19,9 +19,9 @@ final class StatusTextTest {
 
         List<String> lines = text(JsonObject.of("at", "2026-11-20T12:00:00Z", "indexers", jobs));
 
-        assertThat(lines).hasSize(31);
-        assertThat(lines.get(0)).contains("NEXT (" + ZoneId.systemDefault().getId() + ")");
-        assertThat(lines.get(30)).matches("job29 +idle +- +- +2026-12-0\\d \\d\\d:\\d\\d +none known");
+        assertThat(lines).hasSize(33).startsWith("No problems.", "");
+        assertThat(lines.get(2)).contains("NEXT (" + ZoneId.systemDefault().getId() + ")");
+        assertThat(lines.get(32)).matches("job29 +idle +2026-12-0\\d \\d\\d:\\d\\d:00 +unknown");
     }
 
     @Test
@@ -32,8 +32,8 @@ final class StatusTextTest {
         List<String> lines =
                 text(JsonObject.of("at", 1, "indexers", JsonArray.of(job, "junk"), "problems", JsonArray.of(3)));
 
-        assertThat(lines).hasSize(2);
-        assertThat(lines.get(1)).contains("new", "none known").doesNotContain("\u001b", "\t");
+        assertThat(lines).hasSize(4);
+        assertThat(lines.get(3)).contains("new", "unknown").doesNotContain("\u001b", "\t");
     }
 
     @Test
@@ -44,6 +44,60 @@ final class StatusTextTest {
                 "gone", JsonObject.of("web3", "2026-11-20T11:00:00Z")));
 
         assertThat(lines).last().asString().matches("web3 +- +gone since .+");
+    }
+
+    @Test
+    void problemsShowTheirSeverityAndSilencedOnesComeLast() {
+        JsonObject silenced = problem("critical", "muted")
+                .put("silencedUntil", "2026-11-20T13:00:00Z")
+                .put("silencedBy", "ann");
+        JsonArray problems = JsonArray.of(silenced, problem("warning", "minor"), problem("critical", "major"));
+
+        List<String> lines = text(JsonObject.of("at", "2026-11-20T12:00:00Z", "problems", problems));
+
+        assertThat(lines)
+                .filteredOn(line -> line.endsWith("[failing]"))
+                .containsExactly(
+                        "critical  major [failing]",
+                        "warning   minor [failing]",
+                        "critical  (silenced) muted [failing]");
+    }
+
+    @Test
+    void missingDataIsNotReportedAsHealthy() {
+        assertThat(text(JsonObject.of("missing", JsonArray.of("nodes"))))
+                .startsWith("Problems may be missing: could not read the nodes.");
+    }
+
+    @Test
+    void longNamesAndReasonsFitIn100ColumnsWithoutLosingText() {
+        String name = "n".repeat(64);
+        String node = "w".repeat(63);
+        String reason = "a long reason ".repeat(20) + "x".repeat(250);
+        JsonObject longJob = JsonObject.of(
+                        "indexer", name, "state", "paused", "nextScheduledAt", "2026-12-01T12:00:00Z")
+                .put("paused", JsonObject.of("by", "ann", "reason", reason));
+        JsonObject waiting = JsonObject.of("indexer", "m".repeat(32), "state", "waiting")
+                .put("waiting", new JsonObject())
+                .put("blockedBy", name + " on " + node);
+        JsonObject failure =
+                problem("critical", name + " failed").put("output", reason).put("remedy", "logs " + name);
+
+        List<String> lines = text(JsonObject.of("at", "2026-11-20T12:00:00Z", "partial", reason)
+                .put("indexers", JsonArray.of(longJob, waiting))
+                .put("problems", JsonArray.of(failure))
+                .put("nodes", JsonArray.of(JsonObject.of("node", node, "version", "1"))));
+
+        assertThat(lines)
+                .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100))
+                .contains(name, node);
+        assertThat(lines).filteredOn(line -> line.contains(name)).hasSize(4);
+        assertThat(String.join("", lines))
+                .containsIgnoringWhitespaces("failed: " + reason + " [failing]", "paused by ann for ?: " + reason);
+    }
+
+    private static JsonObject problem(String severity, String summary) {
+        return JsonObject.of("kind", "failing", "severity", severity, "subject", summary, "summary", summary);
     }
 
     private static List<String> text(JsonObject report) {

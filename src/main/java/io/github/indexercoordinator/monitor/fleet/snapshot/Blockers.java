@@ -68,7 +68,7 @@ public record Blockers(FleetSnapshot fleet) {
     /** Who holds a lock. The run is recorded in only one of its locks, which may be a different one. */
     public String describe(Holder holder) {
         if (holder.revoked()) {
-            return "a revoked run that is stopping";
+            return "a cancelled run that is stopping";
         }
         if (holder.external()) {
             return "an external program ('" + holder.ownerToken() + "')";
