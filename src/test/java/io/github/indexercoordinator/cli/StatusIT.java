@@ -422,7 +422,7 @@ final class StatusIT extends OneRedis {
     void aCancelledRunIsCalledCancelled() throws Exception {
         begun(Duration.ofSeconds(30));
         lock("price", OWNER);
-        done("cancel price");
+        assertThat(done("cancel price")).contains("stopping the run");
 
         assertThat(done("status"))
                 .containsPattern("\nprice +stopping +cancelled \\(by \\S+@web1\\) on web2 ")
