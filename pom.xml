@@ -561,7 +561,7 @@
               <bottom>Apache License 2.0</bottom>
               <detectOfflineLinks>false</detectOfflineLinks>
               <doclint>all</doclint>
-              <!-- The supported types in docs/embedding.md. JavaApiIT compares the two lists. -->
+              <!-- The supported types in docs/reference/embedding.md. JavaApiIT compares the two lists. -->
               <sourceFileIncludes>
                 <include>**/indexercoordinator/CoordinatorVerticle.java</include>
                 <include>**/indexercoordinator/HostResources.java</include>

@@ -1,6 +1,6 @@
 # indexer-coordinator: every key with its default. A line such as "#key:" is an inactive example.
 # Validate changes with "indexer-coordinator config check", then reload the node (SIGHUP).
-# docs/configuration.md covers value syntax, environment variables and which keys must match on all nodes.
+# docs/reference/settings.md covers value syntax, environment variables and which keys must match on all nodes.
 
 # This node's name: at most 63 letters, digits, ".", "_" or "-". Empty: the host name.
 node: ""
@@ -21,7 +21,7 @@ minNodes: 0
 include: []
 
 redis:
-  # standalone, sentinel, cluster, redlock (3, 5 or 7 independent servers) or none. See docs/redis.md.
+  # standalone, sentinel, cluster, redlock (3, 5 or 7 independent servers) or none. See docs/reference/redis.md.
   # With none, locks are kept in MySQL. Without MySQL they are in memory and exclude no other node.
   topology: standalone
   # The server, all sentinels, some cluster members or all Redlock servers. Use rediss:// for TLS, or
@@ -116,7 +116,7 @@ history:
   maxLength: 50000
   keep: 7d
 
-# The runs of this node and their output, kept in its state directory. Changes need a restart. See docs/output.md.
+# The runs of this node and their output, kept in its state directory. Changes need a restart. See docs/reference/output.md.
 output:
   # Runs are deleted at this age. Each job's newest run and newest failure are kept longer.
   keep: 14d
@@ -127,7 +127,7 @@ output:
   # false: job output is not copied to the node's log.
   log: true
 
-# See docs/magento.md.
+# See docs/reference/magento.md.
 magento:
   # Magento's root directory. Its app/etc/env.php supplies the MySQL settings that are not set here.
   root: ""
@@ -158,7 +158,7 @@ http:
   # The dashboard's address behind a reverse proxy, such as https://ops.example.com/coordinator/. Messages link to it.
   publicUrl: ""
 
-# The local socket through which programs on this host take locks. See docs/door.md.
+# The local socket through which programs on this host take locks. See docs/reference/socket.md.
 door:
   # A path such as /run/indexer-coordinator/door, in a directory that only the node's user can write. Empty: none.
   socket: ""
@@ -186,10 +186,10 @@ notify:
   # - command: [/usr/local/bin/page]
   # - { webhook: "https://erp.example.com/hook", headers: { X-Api-Key: KEY }, jobs: ["erp_*"], severity: critical }
   # Every target takes the filters jobs and severity. Only a webhook takes headers.
-  # A mail target also takes tls, ca and helo; see docs/notifications.md#mail.
+  # A mail target also takes tls, ca and helo; see docs/reference/notifications.md#mail.
   targets: []
 
-# Every job inherits these. docs/configuration.md#job-keys describes each key.
+# Every job inherits these. docs/reference/settings.md#job-keys describes each key.
 defaults:
   # A shell line, or a list of the program and its arguments.
   command: [bin/magento, "indexer:reindex", "{indexer}"]

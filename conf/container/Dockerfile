@@ -1,7 +1,7 @@
 # Adds indexer-coordinator to the image that holds your PHP application. After scripts/package:
 #   docker build -f conf/container/Dockerfile --build-arg BASE=your-shop -t shop-coordinator:1 target/dist
 # The base image needs libstdc++, zlib, bash, coreutils, GNU grep, and the architecture and glibc version of the tarball
-# (see docs/installation.md). For Alpine or a different architecture, use jar.Dockerfile.
+# (see docs/reference/installation.md). For Alpine or a different architecture, use jar.Dockerfile.
 ARG BASE=php:8.3-cli-bookworm
 FROM ${BASE}
 

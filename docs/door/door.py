@@ -1,4 +1,4 @@
-"""Locks that a program has for as long as it lives; docs/door.md explains them. Needs Linux and Python 3.
+"""Locks that a program has for as long as it lives; docs/reference/socket.md explains them. Needs Linux and Python 3.
 
     door = Door()
     if door.lock("price", wait=10):     # until door.unlock(), or the end

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Locks that a script has for as long as it works; docs/door.md explains them. Needs Linux, bash and perl.
+# Locks that a script has for as long as it works; docs/reference/socket.md explains them. Needs Linux, bash and perl.
 #   . door.sh
 #   door lock 10 price || exit 75     # waits for 10 s
 #   ...

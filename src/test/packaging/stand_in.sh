@@ -1,5 +1,5 @@
 #!/bin/sh
-# Plays every program in docs/migrating-from-cron.md, according to the name by which it is called. Each call writes how
+# Plays every program in docs/reference/crontab-lines.md, according to the name by which it is called. Each call writes how
 # it was started to a file of its own, /shared/result/calls/PROGRAM.SERVER.RANDOM.
 set -eu
 program=${0##*/}

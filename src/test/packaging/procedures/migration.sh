@@ -20,7 +20,7 @@ blocks() {
     !in_code && /^#/ { heading = $0 }
     $1 ~ /^```/ { in_code = !in_code; fence = $1; first = 1; next }
     in_code && first { selected = fence == "```" language && $0 ~ first_line && heading ~ wanted_heading; first = 0 }
-    in_code && selected' "$PROJECT/docs/migrating-from-cron.md" | grep .
+    in_code && selected' "$PROJECT/docs/reference/crontab-lines.md" | grep .
 }
 
 # usage: follow SERVER HEADING

@@ -140,7 +140,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
             return List.of(Finding.warning(
                     "crontab",
                     "cannot list Magento's cron groups: " + e.getMessage(),
-                    "use one cron:run --group=NAME line for each group except index (docs/magento.md)"));
+                    "use one cron:run --group=NAME line for each group except index (docs/reference/magento.md)"));
         }
     }
 

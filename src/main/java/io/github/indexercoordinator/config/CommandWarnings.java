@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** Recognizes crontab lines that break when they become a job's {@code command}, and says what to do instead. */
 final class CommandWarnings {
-    private static final String GUIDE = " (see docs/migrating-from-cron.md)";
+    private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
 
     private static final Pattern SCHEDULER = Pattern.compile("cron:run|schedule:(run|work)");

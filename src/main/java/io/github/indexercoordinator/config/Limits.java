@@ -3,7 +3,7 @@ package io.github.indexercoordinator.config;
 import java.time.Duration;
 
 /**
- * How much is taken of what strangers send: users of this host, whoever may publish on Redis, commands, Magento's files. docs/security.md
+ * How much is taken of what strangers send: users of this host, whoever may publish on Redis, commands, Magento's files. docs/reference/security.md
  * has the same table, and says what happens beyond each; a test compares the two, and looks whether each limit has a test.
  */
 public final class Limits {

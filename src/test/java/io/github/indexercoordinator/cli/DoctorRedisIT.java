@@ -24,7 +24,7 @@ final class DoctorRedisIT extends OneRedis {
     @Test
     void aUserWhoMayRunNoScriptIsAProblem() throws Exception {
         site.probe.tell("acl", "setuser", "default", "-eval");
-        problem("no permissions to run the 'eval' command", "docs/redis.md");
+        problem("no permissions to run the 'eval' command", "docs/reference/redis.md");
     }
 
     @Test
@@ -78,7 +78,7 @@ final class DoctorRedisIT extends OneRedis {
         try (RedisProcess reduced = new RedisProcess("--rename-command", command, "").start()) {
             site.close();
             site = new OperationsSite(directory, "price: {}", "redis: { uris: [" + reduced.uri() + "] }");
-            problem("does not support " + command, "docs/redis.md");
+            problem("does not support " + command, "docs/reference/redis.md");
         }
     }
 
@@ -103,7 +103,7 @@ final class DoctorRedisIT extends OneRedis {
     @Test
     void refusedSubscriptionIsAProblem() throws Exception {
         site.probe.tell("acl", "setuser", "default", "-psubscribe");
-        problem("PSUBSCRIBE failed", "docs/redis.md");
+        problem("PSUBSCRIBE failed", "docs/reference/redis.md");
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the types that docs/embedding.md declares as the Java API. */
+/** Checks the types that docs/reference/embedding.md declares as the Java API. */
 final class JavaApiIT {
     private static final String ROOT = "io.github.indexercoordinator.";
     private static final Pattern CODE = Pattern.compile("`([\\w.]+)`");
@@ -161,7 +161,7 @@ final class JavaApiIT {
     }
 
     private static List<String> typesInRows(String prefix) throws IOException {
-        return Files.readAllLines(Path.of("docs/embedding.md")).stream()
+        return Files.readAllLines(Path.of("docs/reference/embedding.md")).stream()
                 .dropWhile(line -> !line.equals("## Supported types"))
                 .filter(line -> line.startsWith(prefix))
                 .flatMap(row -> CODE.matcher(row).results())

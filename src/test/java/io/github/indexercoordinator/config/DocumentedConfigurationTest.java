@@ -31,7 +31,7 @@ class DocumentedConfigurationTest {
 
     @Test
     void keysThatMayDifferBetweenNodesAreListed() throws Exception {
-        String page = Files.readString(Path.of("docs", "configuration.md"));
+        String page = Files.readString(Path.of("docs/reference/settings.md"));
         String listed = page.substring(page.indexOf("must match except"), page.indexOf("### Job keys"))
                 .replace("credentials", "`username` `password` `passwordFile`");
         for (Key<?> key : Schema.keys()) {
@@ -51,7 +51,7 @@ class DocumentedConfigurationTest {
         LoadedConfiguration load = new LoadedConfiguration(folder);
         load.write("redis-password", "one");
         load.write("sentinel-password", "two");
-        List<Topology> loaded = EXAMPLE.matcher(Files.readString(Path.of("docs", "redis.md")))
+        List<Topology> loaded = EXAMPLE.matcher(Files.readString(Path.of("docs/reference/redis.md")))
                 .results()
                 .map(example -> load.of(example.group(1)).redis().topology())
                 .toList();
@@ -59,7 +59,7 @@ class DocumentedConfigurationTest {
     }
 
     private static List<MatchResult> rows() throws IOException {
-        return ROW.matcher(Files.readString(Path.of("docs", "configuration.md")))
+        return ROW.matcher(Files.readString(Path.of("docs/reference/settings.md")))
                 .results()
                 .toList();
     }

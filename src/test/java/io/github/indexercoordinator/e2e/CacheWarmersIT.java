@@ -21,12 +21,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the three cache warmers as docs/events.md shows them, with the addresses of the test's servers. */
+/** Runs the three cache warmers as docs/reference/events.md shows them, with the addresses of the test's servers. */
 final class CacheWarmersIT {
     @AutoClose
     private final RedisProcess redis = new RedisProcess();
 
-    private final MarkdownPage page = MarkdownPage.read(Path.of("docs", "events.md"));
+    private final MarkdownPage page = MarkdownPage.read(Path.of("docs/reference/events.md"));
     private final Vertx vertx = Vertx.vertx();
     private final EventLog events = new EventLog();
     private final List<Process> warmers = new ArrayList<>();

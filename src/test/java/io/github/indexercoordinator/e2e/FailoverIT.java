@@ -60,7 +60,7 @@ final class FailoverIT {
         assertEquals(1, fleet.count("lock-won", "price"));
     }
 
-    /** Only here two runs may overlap, as docs/redis.md says: the second began where nothing was known of the first. */
+    /** Only here two runs may overlap, as docs/reference/redis.md says: the second began where nothing was known of the first. */
     @Test
     void aRunThatTheNewPrimaryHasNotHeardOfEndsForItsSuccessor() throws Exception {
         List<Node> nodes = fleet.start(3, SETTINGS);

@@ -108,7 +108,8 @@ final class FollowedRunIT {
         command.exit(0);
         assertEquals(0, following.get(30, TimeUnit.SECONDS));
         assertTrue(
-                said.toString().matches("(?s).*one with \\*{3}\ntwo\n.{19} web\\d: price succeeded .*"), said::toString);
+                said.toString().matches("(?s).*one with \\*{3}\ntwo\n.{19} web\\d: price succeeded .*"),
+                said::toString);
 
         said.getBuffer().setLength(0);
         assertEquals(0, type("logs", "price").get(30, TimeUnit.SECONDS));

@@ -249,7 +249,7 @@ final class IndexCronIT {
 
     @Test
     void deploymentRecipeWaitsForIndexCron() throws Exception {
-        assertThat(Files.readString(Path.of("docs/magento.md"))).contains("exec --all --wait=");
+        assertThat(Files.readString(Path.of("docs/reference/magento.md"))).contains("exec --all --wait=");
         shop.set("fault-" + PRICE, "hold");
         shop.change(PRICE, 7);
         start("web1");

@@ -82,7 +82,7 @@ final class ContainerFilesTest {
                 .findFirst()
                 .orElseThrow()
                 .group(1);
-        assertThat(read("docs/installation.md")).contains("apk add " + packages);
+        assertThat(read("docs/reference/installation.md")).contains("apk add " + packages);
     }
 
     private JsonObject spec(String kind) {

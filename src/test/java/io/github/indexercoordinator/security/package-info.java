@@ -1,4 +1,4 @@
-/** Tests the promises of docs/security.md against commands, nodes and embedded nodes. */
+/** Tests the promises of docs/reference/security.md against commands, nodes and embedded nodes. */
 @NullMarked
 package io.github.indexercoordinator.security;
 

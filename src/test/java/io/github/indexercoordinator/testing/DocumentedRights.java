@@ -19,7 +19,7 @@ public final class DocumentedRights {
     }
 
     private static String[] read(String user) throws IOException {
-        String line = Files.readAllLines(Path.of("docs", "redis.md")).stream()
+        String line = Files.readAllLines(Path.of("docs/reference/redis.md")).stream()
                 .filter(each -> each.startsWith("ACL SETUSER " + user + " "))
                 .findFirst()
                 .orElseThrow();

@@ -22,7 +22,7 @@ public record MarkdownPage(Path file, String text) {
     /** The README, followed by the pages under docs/ in alphabetical order. */
     public static List<MarkdownPage> manual() throws IOException {
         List<MarkdownPage> pages = new ArrayList<>(List.of(read(Path.of("README.md"))));
-        try (Stream<Path> files = Files.list(Path.of("docs"))) {
+        try (Stream<Path> files = Files.walk(Path.of("docs"))) {
             for (Path file : files.sorted().toList()) {
                 if (file.toString().endsWith(".md")) {
                     pages.add(read(file));

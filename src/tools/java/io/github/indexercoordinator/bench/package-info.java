@@ -1,4 +1,4 @@
-/** The program behind {@code scripts/bench}: measures what docs/performance.md promises. */
+/** The program behind {@code scripts/bench}: measures what docs/reference/performance.md promises. */
 @NullMarked
 package io.github.indexercoordinator.bench;
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The kinds of {@link Problem} that this version reports. {@code docs/monitoring.md} describes them. A new kind does
+ * The kinds of {@link Problem} that this version reports. {@code docs/reference/problems-and-metrics.md} describes them. A new kind does
  * not compile until {@code rules.Resolutions} names the evidence for its recovery.
  */
 public enum ProblemKind {

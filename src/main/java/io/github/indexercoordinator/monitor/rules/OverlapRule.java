@@ -55,7 +55,8 @@ final class OverlapRule implements HealthRule {
                         ProblemKind.OVERLAP,
                         subject,
                         subject + " ran on " + overlap.node() + " while " + other + " held the same lock",
-                        "Check the results of " + runs + ". For causes and prevention, see docs/guarantees.md")
+                        "Check the results of " + runs
+                                + ". For causes and prevention, see docs/reference/guarantees.md")
                 .withSince(overlap.at())
                 .withExpiry(overlap.at().plus(SHOWN_FOR));
     }

@@ -26,6 +26,6 @@ final class RestoredRunRule extends JobRule {
                                         job.name(),
                                         "%s has a pending run that was copied from the database \"%s\"; it is not started here"
                                                 .formatted(job.name(), database),
-                                        "trigger the job if it should run here, or delete its row from the lock table (see docs/mysql.md)")));
+                                        "trigger the job if it should run here, or delete its row from the lock table (see docs/reference/mysql.md)")));
     }
 }

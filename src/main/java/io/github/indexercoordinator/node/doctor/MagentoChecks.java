@@ -31,7 +31,7 @@ public final class MagentoChecks {
                             SUBJECT,
                             "an extension changes how these views read their changelog: "
                                     + String.join(", ", extensions.viewsWithOwnWalker()),
-                            "they may wait for open transactions, and lose the changes that their walker skips (docs/magento.md)"));
+                            "they may wait for open transactions, and lose the changes that their walker skips (docs/reference/magento.md)"));
         }
         if (!extensions.searchWritesChecked()) {
             findings.add(Finding.warning(

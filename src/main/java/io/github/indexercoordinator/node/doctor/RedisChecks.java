@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /** What can be wrong with a Redis that answers. */
 public final class RedisChecks {
-    static final String GRANT = "grant the missing permissions; docs/redis.md has the complete ACL SETUSER command";
+    static final String GRANT =
+            "grant the missing permissions; docs/reference/redis.md has the complete ACL SETUSER command";
 
     private static final String REDIS = "redis";
 
@@ -75,7 +76,7 @@ public final class RedisChecks {
             return Finding.warning(
                     REDIS,
                     "cannot check the user's permissions (requires Redis 7 or later)",
-                    "if an ACL is in use, compare it with docs/redis.md");
+                    "if an ACL is in use, compare it with docs/reference/redis.md");
         }
         List<String> refused = facts.refused().get();
         if (refused.isEmpty()) {

@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 /** Tries what a node needs from Redis, since a managed service can lack commands that its ACL allows. */
 final class RedisTrial {
     private static final RedisScript MISSING = RedisScript.ofResource("/lua/missing.lua");
-    private static final String REMEDY = "use a server that has and allows all commands listed in docs/redis.md";
+    private static final String REMEDY =
+            "use a server that has and allows all commands listed in docs/reference/redis.md";
 
     private RedisTrial() {}
 

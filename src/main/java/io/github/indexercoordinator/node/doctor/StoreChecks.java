@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** What is wrong with a lock store that takes no locks, or will take none for too long. */
 public final class StoreChecks {
-    /** From the sentinels' vote to the moment in which nodes work with the new primary, as measured in docs/redis.md, and some reserve. */
+    /** From the sentinels' vote to the moment in which nodes work with the new primary, as measured in docs/reference/redis.md, and some reserve. */
     private static final Duration SWITCH = Duration.ofSeconds(5);
 
     private StoreChecks() {}
@@ -29,7 +29,8 @@ public final class StoreChecks {
                 Finding.problem(store, why, "point redis.uris at the primary, or wait if a failover is in progress");
             case "1290" ->
                 Finding.problem(store, why, "point mysql.uri at the primary, or wait if a failover is in progress");
-            case "CROSSSLOT" -> Finding.problem(store, why, "use the same namespace on every node; see docs/redis.md");
+            case "CROSSSLOT" ->
+                Finding.problem(store, why, "use the same namespace on every node; see docs/reference/redis.md");
             case "NOPERM" -> Finding.problem(store, why, RedisChecks.GRANT);
             case "MISCONF" -> Finding.silent(store, why, "free space on its disk; Redis then accepts writes again");
             case "OOM" -> Finding.silent(store, why, "free memory, or raise maxmemory");
@@ -72,7 +73,7 @@ public final class StoreChecks {
                 });
     }
 
-    /** As in docs/guarantees.md. */
+    /** As in docs/reference/guarantees.md. */
     private static Duration tolerated(IndexerSettings indexer) {
         return indexer.ttl()
                 .multipliedBy(99)

@@ -43,7 +43,7 @@ final class MysqlErrors {
             case "1044", "1049" -> "check the database in mysql.uri, and whether the user may use it";
             case "TLS" -> "check mysql.tls.ca, the host name in mysql.uri and the client certificate";
             case "FILE" -> "make sure the file exists and the node's user can read it";
-            default -> "see docs/mysql.md for the required table and grants";
+            default -> "see docs/reference/mysql.md for the required table and grants";
         };
     }
 }

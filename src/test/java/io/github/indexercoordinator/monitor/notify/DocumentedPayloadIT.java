@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sample payload and the PagerDuty script in docs/notifications.md. */
+/** The sample payload and the PagerDuty script in docs/reference/notifications.md. */
 final class DocumentedPayloadIT {
     private static final Problem FAILURE = Problem.critical(
                     ProblemKind.FAILING, "feed", "feed failed on web2", "indexer-coordinator logs feed --run=ab12")
@@ -33,7 +33,7 @@ final class DocumentedPayloadIT {
             .withFailures(1)
             .withRun("ab12");
 
-    private final MarkdownPage page = MarkdownPage.read(Path.of("docs/notifications.md"));
+    private final MarkdownPage page = MarkdownPage.read(Path.of("docs/reference/notifications.md"));
     private final MessageText text = new MessageText(
             "web1", "https://ops.example.com/coordinator/", "feed"::equals, new NextStep("root", Path.of("/c.yaml")));
     private final Vertx vertx = Vertx.vertx();

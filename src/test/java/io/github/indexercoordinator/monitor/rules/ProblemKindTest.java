@@ -19,7 +19,7 @@ final class ProblemKindTest {
     /** The labels are public names, so this also catches a renamed constant. */
     @Test
     void manualListsExactlyTheKinds() throws Exception {
-        List<String> documented = Files.readAllLines(Path.of("docs/monitoring.md")).stream()
+        List<String> documented = Files.readAllLines(Path.of("docs/reference/problems-and-metrics.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Kind "))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(row -> row.substring(0, row.indexOf('|', 1)))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs that take locks through a node, as docs/door.md shows them: real processes that are killed, and nodes that are. */
+/** Programs that take locks through a node, as docs/reference/socket.md shows them: real processes that are killed, and nodes that are. */
 @Tag("slow")
 final class DoorIT extends DoorSite {
     private static final String KEY = "indexer_lock:price";
