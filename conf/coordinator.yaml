@@ -155,7 +155,7 @@ http:
   # Required for changes and for job output. Set one of these, or the node generates a token in its state directory.
   token: ""
   tokenFile: ""
-  # The dashboard's address behind a reverse proxy, such as https://ops.example.com/coordinator/. Messages link to it.
+  # The dashboard's address behind a reverse proxy, such as https://jobs.example.com/. Messages link to it.
   publicUrl: ""
 
 # The local socket through which programs on this host take locks. See docs/reference/socket.md.

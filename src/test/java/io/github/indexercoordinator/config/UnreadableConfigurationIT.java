@@ -96,7 +96,7 @@ final class UnreadableConfigurationIT {
 
     @Test
     void commandWarnsAndTakesEveryDeclaredJobIfItsUserCannotRunMagento() throws Exception {
-        installMagento();
+        var unused = installMagento();
 
         Exit exit = call("pause nonexistent");
 
