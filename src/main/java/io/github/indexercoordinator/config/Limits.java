@@ -3,8 +3,8 @@ package io.github.indexercoordinator.config;
 import java.time.Duration;
 
 /**
- * How much is taken of what strangers send: users of this host, whoever may publish on Redis, commands, Magento's files. docs/reference/security.md
- * has the same table, and says what happens beyond each; a test compares the two, and looks whether each limit has a test.
+ * Limits on input from local users, Redis clients, commands and Magento's files. docs/internals/design.md has the same
+ * table, and says what happens beyond each limit. A test compares the two, and checks that each limit has a test.
  */
 public final class Limits {
     /** HTTP connections; each may keep a body in memory, and a file handle. */

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What must hold in every schedule. What begins with FAULT must never happen; the rest is counted, and explained in docs/internals/design.md.
+ * What must hold in every schedule. What begins with FAULT must never happen; the rest is counted, and explained in docs/internals/testing.md.
  */
 final class Checker {
     /** A message that all nodes hear counts as heard 60 ms earlier; the nodes' clocks have steps. */
