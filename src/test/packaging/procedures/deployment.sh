@@ -5,7 +5,7 @@ configure 'minNodes: 2' \
   'notify: { targets: [{ mail: { uri: "smtps://USER:PASSWORD@mail.example.com", from: node@example.com, to: [ops@example.com] } }] }'
 each_server unit start
 
-awk '/^#!\/bin\/bash$/ { in_script = 1 } /^```/ { in_script = 0 } in_script' "$PROJECT/docs/reference/operations.md" >deploy
+awk '/^#!\/bin\/bash$/ { in_script = 1 } /^```/ { in_script = 0 } in_script' "$PROJECT/docs/deploying.md" >deploy
 printf '%s\n' '#!/bin/sh' 'test -e repaired || { indexer-coordinator trigger -q quick; exit 3; }' >switch-and-upgrade
 chmod 755 deploy switch-and-upgrade
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The nginx recipe in docs/reference/dashboard.md, with a login and two nodes, in a browser. */
+/** The nginx recipe in docs/team-access.md, with a login and two nodes, in a browser. */
 @Tag("slow")
 final class DashboardProxyIT {
     private static final Path NGINX = Path.of("/usr/sbin/nginx");
@@ -133,7 +133,7 @@ final class DashboardProxyIT {
 
     private Process startNginx(Node node) throws IOException {
         Matcher recipe = Pattern.compile("(?s)```nginx\n(.*?)```")
-                .matcher(Files.readString(Path.of("docs/reference/dashboard.md")));
+                .matcher(Files.readString(Path.of("docs/team-access.md")));
         assertThat(recipe.find()).isTrue();
         Path users = Files.writeString(folder.resolve("users"), "alice:{PLAIN}secret\n");
         Path token = Files.writeString(
