@@ -16,6 +16,7 @@ deploy() {
 prints '(\w+: paused for 4 h.*\n?){2}' exits 3 deploy
 eventually mentions 'critical: deployment \(exec-failed\)' cat mail
 mentions 'CRITICAL: The deployment .* failed on web1 with exit code 3 after' exits 2 coordinator web2 status --check
+exits 1 grep 'sudo -u' mail
 [ ! -e quick ] || fail 'A job ran after the failed deployment.'
 
 touch repaired

@@ -77,9 +77,9 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         CommandChecks checks =
                 new CommandChecks(environment.getOrDefault("PATH", ""), nodeUser, nodeUser.equals(caller));
         return checks.of(configuration).stream()
-                .map(found -> found.grade() == Grade.PROBLEM
-                        ? Finding.problem(found.subject(), redactor.redact(found.what()), found.advice())
-                        : found)
+                .map(found -> found.grade() == Grade.OK
+                        ? found
+                        : new Finding(found.grade(), found.subject(), redactor.redact(found.what()), found.advice()))
                 .toList();
     }
 

@@ -29,6 +29,9 @@ final class CommandTypes {
             Types.refuseNul(line.text());
             return List.of("/bin/sh", "-c", line.text());
         }
+        if (given instanceof Given.Scalar blank && blank.text().isBlank()) {
+            throw new UnfitException("is empty; write a shell line, or [] for a job that only exec runs");
+        }
         return given instanceof Given.Items list && list.items().isEmpty() ? List.of() : command(given);
     }
 

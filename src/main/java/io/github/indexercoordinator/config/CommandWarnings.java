@@ -10,6 +10,7 @@ final class CommandWarnings {
     private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
 
+    private static final Pattern SCHEDULE = Pattern.compile("^\\h*([\\d*][\\d*/,-]*\\h+){3}\\S+\\h+\\S+\\h");
     private static final Pattern SCHEDULER = Pattern.compile("cron:run|schedule:(run|work)");
     private static final Pattern CONSUMER =
             Pattern.compile("queue:(consumers:start|work|listen)|messenger:consume|rabbitmq:consumer|horizon");
@@ -53,6 +54,9 @@ final class CommandWarnings {
                     "the work that & starts in the background is killed " + Durations.show(policy.waitForChildren())
                             + " after the shell exits; remove the &, add wait after it, or set waitForChildren"
                             + " to the longest time that the work may take" + GUIDE);
+        }
+        if (line.filter(SCHEDULE.asPredicate()).isPresent()) {
+            warnings.add("starts with the times of a crontab line; move them to schedule");
         }
         unusedShellSyntax(command, line).ifPresent(warnings::add);
         if (String.join(" ", command).contains("\\%")) {

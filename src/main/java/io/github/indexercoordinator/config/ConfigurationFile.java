@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +20,14 @@ import org.jspecify.annotations.Nullable;
  * The configuration file: which it is, and its text.
  *
  * @param path absolute
+ * @param operators the {@link OperatorGroup}, if the file belongs to it
  */
-record ConfigurationFile(Path path, String text) {
+record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operators) {
     static final Path RELATIVE = Path.of("conf", "coordinator.yaml");
+
+    ConfigurationFile(Path path, String text) {
+        this(path, text, Optional.empty());
+    }
 
     /**
      * The file named by the user, else by the environment, else the first that exists among the usual places. The working directory is none
@@ -94,7 +101,7 @@ record ConfigurationFile(Path path, String text) {
             if (bytes.length > Limits.CONFIGURATION_BYTES) {
                 throw fault(path + ": is larger than 1 MiB; is it a configuration file?");
             }
-            return new ConfigurationFile(path, decode(path, bytes));
+            return new ConfigurationFile(path, decode(path, bytes), OperatorGroup.owning(path));
         } catch (AccessDeniedException e) {
             throw fault(path + ": cannot be read by this user" + whoCan(path));
         } catch (IOException e) {
@@ -114,13 +121,14 @@ record ConfigurationFile(Path path, String text) {
         }
     }
 
-    /** Names the group that can read the file, or the closest directory that is visible, or else its owner. */
+    /** Says who can read the file. If a closed directory hides the file, says who can read that directory. */
     private static String whoCan(Path path) {
         try {
             PosixFileAttributes file = Files.readAttributes(path, PosixFileAttributes.class);
             String group = file.group().getName();
             if (!file.permissions().contains(PosixFilePermission.GROUP_READ) || group.equals("root")) {
-                return "; run this command as " + file.owner().getName();
+                return "; run this command as " + file.owner().getName() + ", or let the operators' group read "
+                        + path.getFileName();
             }
             return group.equals(OperatorGroup.NAME)
                     ? "; add this user to the group " + group + ", and log in again"

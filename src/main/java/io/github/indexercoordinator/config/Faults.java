@@ -110,6 +110,9 @@ final class Faults {
                         && !reference.secrets().isEmpty());
         String text = QUOTED.matcher(usesSecret ? Redactor.withoutRejectedValue(fault.text()) : fault.text())
                 .replaceAll(quoted -> Matcher.quoteReplacement(redactor.redact(quoted.group())));
+        if (!asWritten(fault.path()).equals(fault.path())) {
+            text = text.replace("did you mean " + Schema.INDEXERS + ".", "did you mean " + Schema.JOBS + ".");
+        }
         return escape(fault.place() + ": " + (fault.path().isEmpty() ? "" : asWritten(fault.path()) + ": ") + text);
     }
 

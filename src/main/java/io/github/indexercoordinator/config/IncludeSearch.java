@@ -36,7 +36,7 @@ record IncludeSearch(Values values) {
             if (!seen.add(identity(path))) {
                 continue;
             }
-            ConfigurationFile file = ConfigurationFile.withinLimit(path, () -> ConfigurationFile.readIncluded(path));
+            ConfigurationFile file = ConfigurationFile.withinLimit(path, () -> readOrReport(path));
             total += file.bytes();
             if (total > Limits.CONFIGURATION_BYTES) {
                 throw new ConfigurationException(List.of(path + ": makes the configuration larger than 1 MiB, counting "
@@ -45,6 +45,21 @@ record IncludeSearch(Values values) {
             files.add(file);
         }
         return files;
+    }
+
+    /** An unreadable file is a fault like any other, which does not keep an operator from stopping a job. */
+    private ConfigurationFile readOrReport(Path path) throws ConfigurationException {
+        try {
+            return ConfigurationFile.readIncluded(path);
+        } catch (ConfigurationException unreadable) {
+            String prefix = path + ": ";
+            String fault = unreadable.faults().get(0);
+            if (!fault.startsWith(prefix)) {
+                throw unreadable;
+            }
+            values.faultInFile(path, fault.substring(prefix.length()));
+            return new ConfigurationFile(path, "");
+        }
     }
 
     private Set<Path> find(Path folder) throws ConfigurationException {

@@ -15,8 +15,9 @@ public record NodeProfile(String name, Set<String> handlers) {
     public static final Set<String> ANY_HANDLER = Set.of("*");
 
     /** Explains why a trigger was skipped by every node. */
-    public static final String NO_ELIGIBLE_NODE = "none of the nodes that may run this job is up"
-            + " (see its nodes setting; with command: [], it needs exec or a node with its Java handler)";
+    public static final String NO_ELIGIBLE_NODE =
+            "no running node can start this job; with command: [], run it with exec or give a node its Java handler,"
+                    + " and otherwise check its nodes setting";
 
     public NodeProfile {
         handlers = Set.copyOf(handlers);

@@ -16,13 +16,15 @@ public final class OperatorGroup {
 
     private OperatorGroup() {}
 
-    /** The group, if the configuration file belongs to it. Blocks for at most {@link FileAccess#LIMIT}. */
+    /** The group, if the configuration file belonged to it when it was read. */
     public static Optional<GroupPrincipal> of(Configuration configuration) {
-        Path file = configuration.file();
+        return configuration.settings().sources().stream().findFirst().flatMap(ConfigurationFile::operators);
+    }
+
+    static Optional<GroupPrincipal> owning(Path file) {
         try {
-            return Optional.of(FileAccess.to(file)
-                            .call(() -> Files.readAttributes(file, PosixFileAttributes.class)
-                                    .group()))
+            return Optional.of(Files.readAttributes(file, PosixFileAttributes.class)
+                            .group())
                     .filter(group -> group.getName().equals(NAME));
         } catch (IOException | UnsupportedOperationException unknown) {
             return Optional.empty();

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Splits the line of {@code sh -c LINE} into its simple commands. Accurate enough for warnings, not for execution. */
-final class ShellLine {
+public final class ShellLine {
     private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh");
     private static final Pattern OPTION = Pattern.compile("[-+][A-Za-z]+|--[a-z-]*");
     private static final Pattern TOKEN = Pattern.compile(
@@ -20,7 +20,22 @@ final class ShellLine {
     private static final Pattern BACKGROUND = Pattern.compile("(?<![&|<>])&(?![&>])");
     private static final Pattern RETURNS_AT_ONCE = Pattern.compile("disown|echo|exit|true|:|done|fi|esac|}");
 
+    private static final Pattern PLAIN_WORD = Pattern.compile("[\\w./][\\w./+-]*");
+    private static final Pattern BUILT_IN = Pattern.compile(
+            "[.]|alias|case|cd|command|eval|exec|exit|export|for|getopts|hash|if|read|readonly|set|shift|time|trap|type"
+                    + "|ulimit|umask|unset|until|wait|while");
+
     private ShellLine() {}
+
+    /** The program that a job's shell line starts first, if only its name decides which file that is. */
+    public static Optional<String> firstProgram(List<String> command) {
+        if (command.size() != 3 || !command.subList(0, 2).equals(List.of("/bin/sh", "-c"))) {
+            return Optional.empty();
+        }
+        return Optional.of(command.get(2).strip().split("[\\s;&|]", 2)[0])
+                .filter(PLAIN_WORD.asMatchPredicate())
+                .filter(BUILT_IN.asMatchPredicate().negate());
+    }
 
     /** The line that a command passes to a shell, also behind a prefix such as {@code nice}. */
     static Optional<String> in(List<String> command) {

@@ -20,7 +20,8 @@ public record ExecMessages(List<String> locks) {
 
     public String leaseLost(Lease.Loss how) {
         String cause = how.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        return about("the lease is lost (" + cause + "); stopping the command");
+        String cancelled = how == Lease.Loss.REVOKED ? "cancelled by an operator, so " : "";
+        return about(cancelled + "the lease is lost (" + cause + "); stopping the command");
     }
 
     public String resultNotStored() {

@@ -45,7 +45,7 @@ final class CommandsWithoutRedisIT {
             try (OperationsSite web1 = new OperationsSite(directory, jobs, shared + local)) {
                 remoteRun(web1, "--node=http://127.0.0.1:" + site.node("web2").port());
                 assertThat(web1.type("trigger stock --wait").out()).endsWith("stock: succeeded\n");
-                assertThat(web1.type("trigger -q pinned").err()).contains("none of the nodes");
+                assertThat(web1.type("trigger -q pinned").err()).contains("no running node can start this job");
 
                 site.stopNodes();
                 assertThat(web1.type("runs price").out()).contains("web2", "failed: error in remote");

@@ -150,8 +150,7 @@ class ConfigurationFaultsTest {
                         "1: redis.uris: entry 1 must end with the number of a database, such as /0"),
                 arguments(
                         "defaults: { command: ' ' }",
-                        "1: defaults.command: must be a list of a program and its arguments, such as"
-                                + " [bin/magento, --version]; for a shell line, write [sh, -c, 'LINE']"),
+                        "1: defaults.command: is empty; write a shell line, or [] for a job that only exec runs"),
                 arguments(
                         "defaults: { command: [[a]] }",
                         "1: defaults.command: has a nested list or map on line 1; put quotes around text "

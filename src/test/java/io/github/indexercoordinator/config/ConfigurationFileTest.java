@@ -77,8 +77,8 @@ class ConfigurationFileTest {
         assumeFalse(ThisUser.isRoot(), "root can read everything");
         Files.setPosixFilePermissions(write("secret.yaml", ""), Set.of());
         assertThat(fault("secret.yaml"))
-                .startsWith(folder + "/secret.yaml: cannot be read by this user; run this as its owner or group,"
-                        + " such as: sudo -u " + System.getProperty("user.name") + " indexer-coordinator ...");
+                .startsWith(folder + "/secret.yaml: cannot be read by this user; run this command as "
+                        + System.getProperty("user.name") + ", or let the operators' group read secret.yaml");
     }
 
     @CanIgnoreReturnValue

@@ -76,4 +76,17 @@ final class CrontabFormTest {
     private LoadedConfiguration load() {
         return new LoadedConfiguration(folder);
     }
+
+    @Test
+    void aPastedScheduleIsReported() {
+        assertThat(load().of("jobs: { a: { command: '15 2 * * mon php feed.php' } }")
+                        .warnings())
+                .anyMatch(warning -> warning.endsWith("move them to schedule"));
+    }
+
+    @Test
+    void aSuggestionUsesTheSectionThatTheFileUses() {
+        assertThat(load().faultsOf("jobs: { a: { timeot: 1h } }"))
+                .containsExactly("c.yaml:1: jobs.a.timeot: unknown key; did you mean jobs.a.timeout?");
+    }
 }

@@ -104,6 +104,22 @@ final class UnreadableConfigurationIT {
         assertThat(call("config show").output()).contains("price");
     }
 
+    @Test
+    void unreadableIncludedFileStopsOnlyTheCommandsThatNeedEveryJob() throws Exception {
+        Path configuration = folder.resolve("conf/coordinator.yaml");
+        Files.writeString(
+                configuration,
+                "{ redis: { uris: ['unix://%s/none'] }, include: [app.yaml], jobs: { a: {} } }".formatted(folder));
+        chmod(configuration, "rw-r--r--");
+        chmod(Files.writeString(folder.resolve("conf/app.yaml"), "jobs: { b: {} }"), "rw-------");
+
+        Exit cancel = call("cancel a");
+
+        assertThat(cancel.output()).containsPattern("warning: .*app.yaml: cannot be read by this user");
+        assertThat(cancel.code()).as("no lock store responds").isEqualTo(69);
+        assertThat(call("exec --all -- true").code()).isEqualTo(78);
+    }
+
     private Path installMagento() throws IOException {
         Path shop = folder.resolve("shop");
         Map<String, String> files = Map.of(

@@ -132,8 +132,8 @@ final class DashboardProxyIT {
     }
 
     private Process startNginx(Node node) throws IOException {
-        Matcher recipe = Pattern.compile("(?s)```nginx\n(.*?)```")
-                .matcher(Files.readString(Path.of("docs/team-access.md")));
+        Matcher recipe =
+                Pattern.compile("(?s)```nginx\n(.*?)```").matcher(Files.readString(Path.of("docs/team-access.md")));
         assertThat(recipe.find()).isTrue();
         Path users = Files.writeString(folder.resolve("users"), "alice:{PLAIN}secret\n");
         Path token = Files.writeString(

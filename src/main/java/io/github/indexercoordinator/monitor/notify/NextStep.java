@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.notify;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.OperatorGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -9,10 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Rewrites a problem's remedy so that its commands work when a reader pastes them into a login shell, whose user can
- * neither read the configuration nor control the service.
+ * Rewrites a problem's remedy so that its commands work when a reader pastes them into a login shell, whose user cannot
+ * control the service.
  *
- * @param user the node's user
+ * @param user the user who can read the configuration; empty if the reader can, as a member of the operators' group
  * @param file the node's configuration file
  */
 record NextStep(String user, Path file) {
@@ -27,7 +28,8 @@ record NextStep(String user, Path file) {
 
     static NextStep ofThisProcess(Configuration configuration) {
         return new NextStep(
-                System.getProperty("user.name", "root"), configuration.file().toAbsolutePath());
+                OperatorGroup.of(configuration).isPresent() ? "" : System.getProperty("user.name", "root"),
+                configuration.file().toAbsolutePath());
     }
 
     /** One line for each sentence, so that no command is followed by a period. */
@@ -42,7 +44,9 @@ record NextStep(String user, Path file) {
         if (command.startsWith("systemctl")) {
             return "sudo " + command;
         }
-        return "sudo " + (user.equals("root") ? "" : "-u " + quoted(user) + " ") + command
+        String sudo = "sudo " + (user.equals("root") ? "" : "-u " + quoted(user) + " ");
+        return (user.isEmpty() ? "" : sudo)
+                + command
                 + (file.equals(ConfigurationLoader.OF_SYSTEM) ? "" : " -c " + quoted(file.toString()));
     }
 

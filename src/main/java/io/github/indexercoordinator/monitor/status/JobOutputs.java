@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.status;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.indexer.OutputPart;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.RunReference;
@@ -22,7 +23,7 @@ public record JobOutputs(History history) {
         List<JobReport> jobs = whole.only(named).jobs();
         Map<String, OutputPart> outputs = new HashMap<>();
         Future<?> done = Future.succeededFuture();
-        if (jobs.size() == 1 || jobs.size() < whole.jobs().size()) {
+        if (!named.isEmpty() && (jobs.size() == 1 || jobs.size() < whole.jobs().size())) {
             for (JobReport job : jobs) { // a node answers one request at a time
                 done = done.transform(previous -> of(job))
                         .onSuccess(output -> output.ifPresent(known -> outputs.put(job.name(), known)));
@@ -35,7 +36,9 @@ public record JobOutputs(History history) {
         if (job.isFailing()) {
             return read(job.name(), job.ofLastRun("failingRun"), job.ofLastRun("failingNode"));
         }
-        return !job.ofLastRun("runId").isEmpty() && job.lastRunKind() == RunKind.JOB
+        // A cancellation erases the run's id, and an empty id stands for the job's newest run.
+        boolean cancelled = job.ofLastRun("outcome").equals(RunOutcome.REVOKED.label());
+        return (cancelled || !job.ofLastRun("runId").isEmpty()) && job.lastRunKind() == RunKind.JOB
                 ? read(job.name(), job.ofLastRun("runId"), job.ofLastRun("node"))
                 : Future.succeededFuture(Optional.empty());
     }

@@ -80,6 +80,10 @@ final class JobTable {
     }
 
     private String stateName(JobReport job) {
+        boolean hasEnded = job.lastRun().flatMap(run -> run.instant("endedAt")).isPresent();
+        if (!job.isCurrent() && hasEnded && job.fields().text("state").equals("running")) {
+            return "unknown"; // The node cannot release the lock of its last run while the stores are down.
+        }
         if (!outlook.isDeploying(job)) {
             return job.fields().flag("stopping") ? "stopping" : job.fields().text("state");
         }

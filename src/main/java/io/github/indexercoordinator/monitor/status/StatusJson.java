@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -104,7 +105,9 @@ final class StatusJson {
                         .or(() -> job.due().map(DueTime::at))
                         .ifPresent(at -> expected.put(job.name(), at)));
         return new StatusReport.Outlook(
-                expected, fleet.sharedLocks().get(Deployment.LOCK).flatMap(LockStatus::holder));
+                expected,
+                fleet.sharedLocks().get(Deployment.LOCK).flatMap(LockStatus::holder),
+                fleet.sharedLocks().get(Reservation.FLEET).flatMap(LockStatus::holder));
     }
 
     private Instant nextSlot(Schedule schedule) {

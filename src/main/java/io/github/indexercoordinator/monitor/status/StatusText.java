@@ -34,7 +34,11 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         List<String> lines = new ArrayList<>();
         report.partial().ifPresent(why -> lines.addAll(banner(new Cell(why, Style.fg_red))));
         lines.addAll(new ProblemsText(report, outputs, coloured).lines());
-        report.outlook().deployment().ifPresent(holder -> lines.addAll(banner(deployment(holder))));
+        report.outlook()
+                .deployment()
+                .map(this::deployment)
+                .or(() -> report.outlook().waitingDeployment().map(StatusText::waitingDeployment))
+                .ifPresent(text -> lines.addAll(banner(text)));
         lines.addAll(new JobTable(report, coloured, showsLeases()).lines());
         List<String> storeDifferences = showsLeases() ? perJob(StatusText::storeDifference) : List.of();
         for (List<String> section : List.of(perJob(StatusText::magento), programs(), storeDifferences, nodes())) {
@@ -53,6 +57,13 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
     private List<String> banner(Cell text) {
         return Stream.concat(TextTable.paragraph(text, coloured).stream(), Stream.of(""))
                 .toList();
+    }
+
+    private static Cell waitingDeployment(Holder reservation) {
+        return new Cell(
+                "A deployment on " + reservation.node().orElse("an unknown server")
+                        + " is waiting for running jobs. New runs are held back.",
+                Style.fg_yellow);
     }
 
     private Cell deployment(Holder holder) {

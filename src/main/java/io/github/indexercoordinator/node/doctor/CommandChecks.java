@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.FileContent;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.ShellLine;
 import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.guard.ProgramFiles;
 import java.io.IOException;
@@ -53,7 +54,19 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
             }
         }
         findings.addAll(of(jobs));
+        jobs.forEach(job -> ofShellLine(job).ifPresent(findings::add));
         return findings;
+    }
+
+    /** Only a warning, because the shell starts whatever its line contains. */
+    private Optional<Finding> ofShellLine(IndexerSettings job) {
+        Start shell = start(job);
+        return ShellLine.firstProgram(job.command())
+                .map(program -> new Start(program, shell.directory(), shell.searchPath(), shell.encodable()))
+                .map(program -> of(program, job.id()))
+                .filter(finding -> finding.grade() == Finding.Grade.PROBLEM)
+                .filter(finding -> of(shell, job.id()).grade() != Finding.Grade.PROBLEM)
+                .map(finding -> Finding.warning(finding.subject(), finding.what(), finding.advice()));
     }
 
     /** One finding for each program and directory. */

@@ -61,7 +61,7 @@ final class JobPoliciesIT {
 
         expect(0, "succeeded", "trigger", "--wait", "backup");
         assertThat(runs("backup")).containsExactly("web2");
-        expect(69, "none of the nodes", "trigger", "-q", "archive");
+        expect(69, "no running node can start this job", "trigger", "-q", "archive");
         expect(0, "No node that may run archive is up", "status");
 
         try (CoordinatorProcess waiting = command("trigger", "--wait", "mail")) {

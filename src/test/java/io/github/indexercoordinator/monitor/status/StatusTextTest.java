@@ -2,11 +2,13 @@ package io.github.indexercoordinator.monitor.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.lock.Holder;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class StatusTextTest {
@@ -102,5 +104,25 @@ final class StatusTextTest {
 
     private static List<String> text(JsonObject report) {
         return new StatusText(new StatusReport(report), Map.of(), /* coloured= */ false).lines();
+    }
+
+    @Test
+    void waitingDeploymentIsOneLine() {
+        Holder reservation = new Holder(
+                "#reserved", "web1:1:0123456789abcdef", Optional.empty(), "redis", Optional.empty(), Optional.empty());
+        StatusReport report = new StatusReport(
+                new JsonObject(), new StatusReport.Outlook(Map.of(), Optional.empty(), Optional.of(reservation)));
+
+        assertThat(new StatusText(report, Map.of(), /* coloured= */ false).lines())
+                .contains("A deployment on web1 is waiting for running jobs. New runs are held back.");
+    }
+
+    @Test
+    void runThatEndedDuringAnOutageIsNotShownAsRunning() {
+        JsonObject run = JsonObject.of("node", "web1", "outcome", "lock-lost", "endedAt", "2026-11-20T11:59:55Z");
+        JsonObject job = JsonObject.of("indexer", "feed", "state", "running", "lastRun", run);
+
+        assertThat(text(JsonObject.of("at", "2026-11-20T12:00:00Z", "indexers", JsonArray.of(job))))
+                .anyMatch(line -> line.matches("feed +unknown +lock-lost on web1 .*"));
     }
 }

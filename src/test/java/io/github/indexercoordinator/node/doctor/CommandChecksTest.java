@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CommandChecksTest {
     private static final String ME = System.getProperty("user.name");
@@ -125,5 +127,25 @@ final class CommandChecksTest {
     private static IndexerSettings indexer(String id, Path directory, String program) {
         Duration any = Duration.ofSeconds(1);
         return new IndexerSettings(id, List.of(program, id), directory.toString(), any, any, any, any, any, Map.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            phpx bin/feed.php        | WARNING
+            bin/missing.sh --x       | WARNING
+            bin/magento cache:clean  | OK
+            cd /srv && bin/elsewhere | OK
+            A=b program              | OK
+            """)
+    void firstProgramOfAShellLineIsChecked(String line, Grade worst) throws Exception {
+        program("rwxr-xr-x");
+        Path file = Files.writeString(
+                root.resolve("line.yaml"), "jobs: { feed: { command: '%s', directory: %s } }".formatted(line, root));
+        Configuration configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1").load(file);
+
+        assertThat(new CommandChecks("/usr/bin:/bin", ME).of(configuration))
+                .map(Finding::grade)
+                .contains(worst)
+                .allMatch(grade -> grade.compareTo(worst) <= 0);
     }
 }
