@@ -270,7 +270,8 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     }
 
     private int refused(Holder holder) {
-        hint(HolderText.line(holder));
+        hint(HolderText.line(holder)
+                + (patience().isZero() ? "" : "; gave up waiting, so the command was not started"));
         return conflictExitCode();
     }
 

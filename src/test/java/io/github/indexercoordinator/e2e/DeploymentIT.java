@@ -65,7 +65,7 @@ final class DeploymentIT extends InstalledFleetSite {
         Call deployment = fleet.command("exec --all --wait=8s -- sh deploy.sh deploy");
         deployment.awaitOutput(WAITING);
         assertHeldBack("feed");
-        assertThat(deployment.awaitExit(124)).contains("import is held by web1");
+        assertThat(deployment.awaitExit(124)).contains("import is held by web1", "the command was not started");
         fleet.awaitDone("feed", "held-back");
 
         assertThat(fleet.journal()).containsExactly("import", "feed");
