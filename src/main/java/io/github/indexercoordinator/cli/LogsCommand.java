@@ -56,6 +56,8 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     /** The finished run that --follow passes over; null before the first poll. */
     private @Nullable String passedOver;
 
+    private boolean waitedForStart;
+
     @Parameters(paramLabel = "JOB", description = "The job.")
     private String job = "";
 
@@ -187,6 +189,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             if (follow && active(state) && mayContinue) {
                 return again(vertx, history);
             }
+            if (state == State.RUNNING && !waitedForStart && isNotStartedYet(chosen, tail.cause())) {
+                waitedForStart = true;
+                return again(vertx, history);
+            }
             endUnfinishedLine();
             tell(chosen);
             noteState(state, part);
@@ -198,6 +204,13 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             }
             return part.isPresent() ? Future.succeededFuture(ExitCode.DONE) : missing(chosen.reference(), tail.cause());
         });
+    }
+
+    /** The lock store announces a run before its node has received the grant and started to collect output. */
+    private static boolean isNotStartedYet(RecordedRun run, @Nullable Throwable failure) {
+        return run.kind() == RunKind.JOB
+                && failure instanceof MissingOutput missing
+                && missing.kind() != MissingOutput.Kind.UNREACHABLE;
     }
 
     private Future<ExitCode> print(FleetHistory history, RunReference reference) {
