@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The kinds of {@link Problem} that this version reports. {@code docs/reference/problems-and-metrics.md} describes them. A new kind does
- * not compile until {@code rules.Resolutions} names the evidence for its recovery.
+ * The kinds of {@link Problem} that this version reports. {@code docs/reference/problems-and-metrics.md} describes
+ * them. A new kind does not compile until {@code rules.Resolutions} names the evidence for its recovery.
  */
 public enum ProblemKind {
     FAILING,
