@@ -192,7 +192,9 @@ final class MixedFleetIT {
         run(node, "export", "leaves-children");
 
         startLongRun(node, "price", "cancelled");
+        // Only ids that want the same token need idOrder. The id that started the run may want an earlier one.
         node.trigger("price", "covered");
+        node.trigger("price", "also-covered");
         Process failing = start(node, "exec", "--all", "--wait=1m", "--", "false");
         eventually("the deployment waits", () -> output(failing).contains("waiting for"));
         assertThat(node.http("POST", "/api/cancellations/price", "").statusCode())
