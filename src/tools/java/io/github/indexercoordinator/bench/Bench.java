@@ -44,7 +44,12 @@ public final class Bench {
         Report report = new Report(System.out);
         report.begin();
         for (String name : wanted) {
-            part(name).measure(site, report);
+            try {
+                part(name).measure(site, report);
+            } catch (Exception failure) {
+                failure.printStackTrace();
+                System.exit(1); // The threads of the failed part would keep the process alive.
+            }
             site.stopNodes();
         }
         System.exit(0);
