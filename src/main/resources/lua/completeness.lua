@@ -19,14 +19,16 @@ local function has_entry_before(stream, millis)
   return millis > 0 and #redis.call('XREVRANGE', stream, digits(millis - 1), '-', 'COUNT', 1) > 0
 end
 
--- The time of a stream's oldest entry, or nil. This bisects, because the documented ACL does not allow XRANGE.
+-- The time of a stream's oldest entry, or nil. This searches, because the documented ACL does not allow XRANGE.
+-- A probe before the oldest entry makes Redis scan the whole stream, so it steps down from above instead of bisecting.
 local function oldest_entry(stream)
   local newest = redis.call('XREVRANGE', stream, '+', '-', 'COUNT', 1)[1]
   if not newest then return nil end
   local low, high = 0, math.min(tonumber(newest[1]:match('^%d+')), 2 ^ 52) + 1
   while high - low > 1 do
-    local middle = math.floor((low + high) / 2)
-    if has_entry_before(stream, middle) then high = middle else low = middle end
+    local step = math.ceil((high - low) / 256)
+    while high - step > low and has_entry_before(stream, high - step) do high = high - step end
+    low = math.max(low, high - step)
   end
   return low
 end

@@ -7,5 +7,5 @@ local function tell(book, history, token, name, mends, channel, text, most, keep
   redis.pcall('HSET', book, 'told', (mark .. told):sub(1, 1500))
   if channel ~= '' then redis.call('PUBLISH', channel, text) end
   redis.call('XADD', history, 'MAXLEN', '~', most, '*', 'event', text)
-  if name == 'released' then trim(history, keep) end
+  trim(history, keep)
 end

@@ -100,6 +100,21 @@ class RedisPublisherIT {
     }
 
     @Test
+    void onlyTheFirstEntryOfAnIntervalSearchesForExpiredOnes() throws Exception {
+        redis.tell(
+                "EVAL",
+                "for i = 1, 102 do redis.call('XADD', KEYS[1], i .. '-0', 'event', 'old') end",
+                1,
+                NAMES.stream());
+        // An entry from the future counts for the current interval, whenever this test runs.
+        redis.tell("XADD", NAMES.stream(), "9000000000000-0", "event", "recent");
+
+        publish(SampleEvents.released(), 1);
+
+        assertEquals(104, length("indexer:history"));
+    }
+
+    @Test
     void skipsAreCountedForAWeekAndPushNoRunsOut() throws Exception {
         publish(SampleEvents.skipped(), 2);
 
