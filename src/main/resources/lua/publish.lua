@@ -8,8 +8,7 @@ local WEEK = 7 * 24 * 3600
 -- First, because it works even when memory is full and everything below is refused.
 redis.call('PUBLISH', ARGV[1], ARGV[2])
 
-redis.call('XADD', KEYS[1], 'MAXLEN', '~', ARGV[3], '*', 'event', ARGV[2])
-trim(KEYS[1], ARGV[4])
+trim(KEYS[1], ARGV[4], redis.call('XADD', KEYS[1], 'MAXLEN', '~', ARGV[3], '*', 'event', ARGV[2]))
 
 if KEYS[2] then
   local field = ARGV[5]

@@ -6,6 +6,5 @@ local function tell(book, history, token, name, mends, channel, text, most, keep
   -- A server without memory refuses to note it; listeners can hear it all the same.
   redis.pcall('HSET', book, 'told', (mark .. told):sub(1, 1500))
   if channel ~= '' then redis.call('PUBLISH', channel, text) end
-  redis.call('XADD', history, 'MAXLEN', '~', most, '*', 'event', text)
-  trim(history, keep)
+  trim(history, keep, redis.call('XADD', history, 'MAXLEN', '~', most, '*', 'event', text))
 end

@@ -3,12 +3,12 @@
 -- Call it after every XADD. It acts only for the first entry in each thousandth of `keep`, because Redis scans the whole
 -- stream when XREVRANGE finds no entry that old.
 -- pcall: Redis 6.0 lacks MINID, and the caller's write must still succeed.
-local function trim(stream, keep)
-  local time = redis.call('TIME')
-  local now, interval = time[1] * 1000 + math.floor(time[2] / 1000), math.ceil(keep / 1000)
+local function trim(stream, keep, new_id)
+  local added, interval = tonumber(new_id:match('^%d+')), math.ceil(keep / 1000)
   -- %.0f: a number of this size loses digits in Lua's own conversion.
-  if redis.pcall('XREVRANGE', stream, '+', string.format('%.0f', now - now % interval), 'COUNT', 2)[2] then return end
-  local before, entry = time[1] * 1000 - keep, nil
+  local interval_start = string.format('%.0f', added - added % interval)
+  if redis.pcall('XREVRANGE', stream, '+', interval_start, 'COUNT', 2)[2] then return end
+  local before, entry = redis.call('TIME')[1] * 1000 - keep, nil
   for _ = 1, 2 do
     entry = redis.pcall('XREVRANGE', stream, string.format('%.0f', before), '-', 'COUNT', 1)[1]
     if not entry then return end

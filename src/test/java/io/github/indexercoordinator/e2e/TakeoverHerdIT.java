@@ -57,11 +57,9 @@ final class TakeoverHerdIT {
         Node second = fleet.holderBut("price", won.getString("owner"));
         Command repeated = second.command("price");
         allHaveHeard();
-        // Besides the looks, and the tries of those who came too late: what each tells of the message that made it
-        // answer.
-        // Lock and event scripts call TIME; the connections' routine health checks do not.
-        // So does the periodic report on lost events, which is the only script here that also calls HGETALL.
-        int looks = fleet.probe().calls("time") - fleet.probe().calls("hgetall") - 1 - WATCHERS;
+        // Each read or write of a lock calls TIME. Publishing a skip and the connections' health checks do not.
+        // The periodic report on lost events does, and it is the only script here that also calls HGETALL.
+        int looks = fleet.probe().calls("time") - fleet.probe().calls("hgetall");
         assertTrue(looks >= 1 && looks <= 2 * WATCHERS, () -> looks + " looks of " + WATCHERS + " watchers");
         repeated.exit(0);
         JsonObject released = channels.await(2, "released", "price").get(1);
