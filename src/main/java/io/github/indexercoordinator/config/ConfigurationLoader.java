@@ -113,7 +113,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
     /** Supplies the included files, once the main file's values are known. */
     @FunctionalInterface
     private interface Includes {
-        List<ConfigurationFile> read(Values values) throws ConfigurationException;
+        List<ConfigurationFile> read(Values values);
     }
 
     private Configuration parse(ConfigurationFile found, Includes includes, Purpose purpose)

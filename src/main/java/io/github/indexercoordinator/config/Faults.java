@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Gathers what is wrong, so that all of it can be said at once. Not thread-safe. */
 final class Faults {
@@ -20,6 +21,7 @@ final class Faults {
     private record Fault(Place place, String path, String text) {}
 
     private final Set<Fault> faults = new LinkedHashSet<>();
+    private final Set<String> unreadIncludes = new LinkedHashSet<>();
     private final Set<String> paths = new HashSet<>();
     private final Set<String> underJobs = new HashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -32,6 +34,11 @@ final class Faults {
 
     void add(Place place, String path, UnfitException cause) {
         add(cause.placeOr(place), path, String.valueOf(cause.getMessage()));
+    }
+
+    /** These faults are listed first, because they can cause others. */
+    void addUnreadIncludes(ConfigurationException cause) {
+        cause.faults().forEach(fault -> unreadIncludes.add(escape(fault)));
     }
 
     /** Notes a value that is allowed but probably a mistake. */
@@ -59,19 +66,18 @@ final class Faults {
     }
 
     boolean isEmpty() {
-        return faults.isEmpty();
+        return faults.isEmpty() && unreadIncludes.isEmpty();
     }
 
     /** @param partial what could be read despite the faults; its secrets are masked in them */
     void throwIfAny(Configuration partial) throws ConfigurationException {
         if (!isEmpty()) {
             Redactor redactor = new Redactor(partial, Map.of());
+            Stream<String> lines = faults.stream()
+                    .sorted(Comparator.comparing(Fault::place))
+                    .map(fault -> line(fault, redactor, partial.settings().references()));
             throw new ConfigurationException(
-                    faults.stream()
-                            .sorted(Comparator.comparing(Fault::place))
-                            .map(fault ->
-                                    line(fault, redactor, partial.settings().references()))
-                            .toList(),
+                    Stream.concat(unreadIncludes.stream(), lines).toList(),
                     areCausedByIncludes(partial) ? Optional.of(withMaskedWarnings(partial)) : Optional.empty());
         }
     }
@@ -82,8 +88,9 @@ final class Faults {
                 .skip(1)
                 .map(file -> file.path().toString())
                 .toList();
-        Predicate<Fault> isIncluded = fault -> included.contains(fault.place().name());
-        return faults.stream().anyMatch(isIncluded)
+        Predicate<Fault> isIncluded =
+                fault -> included.contains(fault.place().name()) || fault.path().equals(Schema.INCLUDE.path());
+        return (!unreadIncludes.isEmpty() || faults.stream().anyMatch(isIncluded))
                 && faults.stream().allMatch(isIncluded.or(fault -> fault.path().endsWith("." + Schema.AFTER.name())));
     }
 

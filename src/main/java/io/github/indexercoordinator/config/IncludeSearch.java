@@ -24,13 +24,21 @@ record IncludeSearch(Values values) {
     private static final String KEY = Schema.INCLUDE.path();
 
     /**
-     * The files of each glob, sorted by name. Each is read once, and the main file is never included.
-     *
-     * @throws ConfigurationException if one cannot be read, or all files together are too large
+     * The files of each glob, sorted by name. Each is read once, and the main file is never included. Failures are noted
+     * as faults and not thrown, so that an operator can still stop a job.
      */
-    List<ConfigurationFile> read(ConfigurationFile main) throws ConfigurationException {
-        Set<Path> seen = new HashSet<>(Set.of(identity(main.path())));
+    List<ConfigurationFile> read(ConfigurationFile main) {
         List<ConfigurationFile> files = new ArrayList<>();
+        try {
+            readInto(files, main);
+        } catch (ConfigurationException hungOrTooLarge) {
+            values.faultInIncludes(hungOrTooLarge);
+        }
+        return files;
+    }
+
+    private void readInto(List<ConfigurationFile> files, ConfigurationFile main) throws ConfigurationException {
+        Set<Path> seen = new HashSet<>(Set.of(identity(main.path())));
         long total = main.bytes();
         for (Path path : find(main.folder())) {
             if (!seen.add(identity(path))) {
@@ -44,20 +52,13 @@ record IncludeSearch(Values values) {
             }
             files.add(file);
         }
-        return files;
     }
 
-    /** An unreadable file is a fault like any other, which does not keep an operator from stopping a job. */
-    private ConfigurationFile readOrReport(Path path) throws ConfigurationException {
+    private ConfigurationFile readOrReport(Path path) {
         try {
             return ConfigurationFile.readIncluded(path);
         } catch (ConfigurationException unreadable) {
-            String prefix = path + ": ";
-            String fault = unreadable.faults().get(0);
-            if (!fault.startsWith(prefix)) {
-                throw unreadable;
-            }
-            values.faultInFile(path, fault.substring(prefix.length()));
+            values.faultInIncludes(unreadable);
             return new ConfigurationFile(path, "");
         }
     }

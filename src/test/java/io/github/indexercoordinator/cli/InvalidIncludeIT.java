@@ -3,12 +3,14 @@ package io.github.indexercoordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which commands still work while an included file has a mistake. */
@@ -33,6 +35,26 @@ final class InvalidIncludeIT {
                     "exec --all -- true", "exec price -- true", "pause --all", "resume --all", "config check", "run")) {
                 assertThat(site.type(command).exitCode()).as(command).isEqualTo(ExitCode.CONFIGURATION.value());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "latin1.yaml, is not valid UTF-8",
+        "large*.yaml, larger than 1 MiB",
+        "missing.yaml, does not exist",
+        "latin1.yaml/*.yaml, is not a directory"
+    })
+    void anIncludeThatCannotBeReadDoesNotDisableCancel(String glob, String fault) throws Exception {
+        Files.writeString(directory.resolve("latin1.yaml"), "# Größe\n", StandardCharsets.ISO_8859_1);
+        Files.writeString(directory.resolve("large1.yaml"), "# padding\n".repeat(60_000));
+        Files.copy(directory.resolve("large1.yaml"), directory.resolve("large2.yaml"));
+        try (OperationsSite site = new OperationsSite(directory, "price: {}", "include: ['" + glob + "']")) {
+            Spoken cancel = site.type("cancel price");
+
+            assertThat(cancel.exitCode()).as(cancel.err()).isZero();
+            assertThat(cancel.err()).containsPattern("warning: .*" + fault);
+            assertThat(site.type("exec --all -- true").exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());
         }
     }
 
