@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# The examples in the migration guide do on two servers what the original lines do on one.
+# The examples in docs/reference/crontab-lines.md do on two servers what the original lines do on one.
 #
-# In one minute, cron runs the guide's "Before" lines on web1. In a later minute, both servers run its "After" lines and
+# In one minute, cron runs the page's "Before" lines on web1. In a later minute, both servers run its "After" lines and
 # jobs. Only the schedules are replaced. stand_in.sh plays the programs and records their calls.
 
 jobs_file=/etc/indexer-coordinator/jobs.d/app.yaml
@@ -14,7 +14,7 @@ programs=(
 on_every_server=(clean-sessions warm-cache magento artisan)
 
 # usage: blocks LANGUAGE FIRST_LINE [HEADING]
-# Prints the guide's code blocks whose first line and heading match these regular expressions.
+# Prints the page's code blocks whose first line and heading match these regular expressions.
 blocks() {
   awk -v language="$1" -v first_line="$2" -v wanted_heading="${3:-}" '
     !in_code && /^#/ { heading = $0 }
@@ -24,7 +24,7 @@ blocks() {
 }
 
 # usage: follow SERVER HEADING
-# Runs the commands under a heading of the guide. Their output is shown only if one fails.
+# Runs the commands under a heading of the page. Their output is shown only if one fails.
 follow() {
   local commands
   commands=$(blocks bash . "$2")
@@ -50,7 +50,7 @@ minute_after() {
   echo $((((EPOCHSECONDS + $1) / 60 + 1) * 60))
 }
 
-# Has no hour, so it is the same in UTC and in the guide's scheduleZone. In the guide's CRON_TZ it is 30 minutes off.
+# Has no hour, so it is the same in UTC and in the page's scheduleZone. In the page's CRON_TZ it is 30 minutes off.
 schedule_at() {
   echo "$(($1 / 60 % 60)) * * * *"
 }

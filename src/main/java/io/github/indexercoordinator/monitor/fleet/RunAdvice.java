@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Tells an operator how to make up for a job's missed run. */
 public final class RunAdvice {
-    /** The manual recommends this command for a job that only {@code exec --slot} runs. A trigger would just fail. */
+    /** A configuration may give this command to a job that only {@code exec --slot} runs. A trigger would fail. */
     private static final List<String> PLACEHOLDER = List.of("false");
 
     private RunAdvice() {}

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** What is wrong with a lock store that takes no locks, or will take none for too long. */
 public final class StoreChecks {
-    /** From the sentinels' vote to the moment in which nodes work with the new primary, as measured in docs/reference/redis.md, and some reserve. */
+    /** The time from the sentinels' vote until nodes use the new primary, plus a margin. */
     private static final Duration SWITCH = Duration.ofSeconds(5);
 
     private StoreChecks() {}
