@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
@@ -46,6 +47,7 @@ final class CommandSpelling {
     private static final Pattern USES_ARGUMENTS =
             Pattern.compile("\\$\\{?[1-9@*#]|\\b(shift|getopts)\\b|\\bfor \\w+;? do\\b");
     private static final Pattern USES_NAME = Pattern.compile("\\$\\{?0");
+    private static final Pattern POSIX_SHELL = Pattern.compile("(.*/)?(da)?sh");
     private static final Pattern NAME_OF_SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh|--?|_");
 
     private static final Pattern CONTINUES = Pattern.compile(".*([&|;({]|\\b(do|then|else|in))");
@@ -80,9 +82,7 @@ final class CommandSpelling {
 
     /** The warning for a command, if it needs one. It shows variables as they are written, and hides likely secrets. */
     static Optional<String> warning(Node command, List<String> fileLines) {
-        if (command instanceof ScalarNode line
-                && line.getValue().length() <= MAX_LENGTH
-                && CommandTypes.isShellLine(line.getValue())) {
+        if (command instanceof ScalarNode line && line.getValue().length() <= MAX_LENGTH) {
             return new CommandSpelling(fileLines).checkLine(line);
         }
         if (!(command instanceof SequenceNode list)
@@ -99,11 +99,13 @@ final class CommandSpelling {
 
     private Optional<String> check(List<ScalarNode> items) {
         rejoinAtCommas(items);
-        words.replaceAll(this::restoreYamlComment);
+        words.replaceAll(word -> restoreYamlComment(restoreNegation(word)));
         separateLineFromOption();
         OptionalInt line = ShellLine.indexIn(texts());
         if (line.isPresent()) {
-            words.set(line.getAsInt(), escapeShellComment(separateFoldedLines(words.get(line.getAsInt()))));
+            Word corrected = correctLine(words.get(line.getAsInt()));
+            boolean posix = texts().subList(0, line.getAsInt()).stream().anyMatch(POSIX_SHELL.asMatchPredicate());
+            words.set(line.getAsInt(), posix ? correctRedirections(corrected) : corrected);
             useWordsAfterLine(line.getAsInt());
         } else {
             splitAtSpaces();
@@ -112,8 +114,40 @@ final class CommandSpelling {
     }
 
     private Optional<String> checkLine(ScalarNode line) {
-        words.add(escapeShellComment(separateFoldedLines(restoreYamlComment(new Word(line.getValue(), line)))));
+        Word written = restoreNegation(new Word(line.getValue(), line));
+        if (!CommandTypes.isShellLine(written.text())) {
+            return Optional.empty();
+        }
+        words.add(correctRedirections(correctLine(restoreYamlComment(written))));
         return describe("", "");
+    }
+
+    private Word correctLine(Word written) {
+        Word line = escapeShellComment(separateFoldedLines(written));
+        return correct(
+                line, ShellLine.withPlainSpaces(line.text()), "a no-break space (U+00A0) does not separate words");
+    }
+
+    private Word correctRedirections(Word line) {
+        return correct(
+                line,
+                ShellLine.withPosixRedirections(line.text()),
+                "unless sh is Bash, &> moves the command to the background, where it is killed and its failure is ignored");
+    }
+
+    /** YAML reads a leading {@code !} as a tag. Without it, a shell line has the opposite result. */
+    private Word restoreNegation(Word word) {
+        Mark start = word.node().getStartMark();
+        return fileLine(start.getLine()).startsWith("! ", start.getColumn())
+                ? correct(word, ("! " + word.text()).strip(), "YAML ignores a leading !")
+                : word;
+    }
+
+    private Word correct(Word word, String corrected, String cause) {
+        if (!corrected.equals(word.text())) {
+            causes.add(cause);
+        }
+        return word.with(corrected);
     }
 
     private Optional<String> describe(String open, String close) {

@@ -58,11 +58,19 @@ final class CommandWarnings {
         if (line.filter(SCHEDULE.asPredicate()).isPresent()) {
             warnings.add("starts with the times of a crontab line; move them to schedule");
         }
+        if (line.filter(CommandWarnings::isComment).isPresent()) {
+            warnings.add("is only a comment, so each run succeeds without doing anything; remove the #, or the job");
+        }
         unusedShellSyntax(command, line).ifPresent(warnings::add);
         if (String.join(" ", command).contains("\\%")) {
             warnings.add("\\% is crontab's escape and is not removed here; write % alone");
         }
         return warnings;
+    }
+
+    private static boolean isComment(String line) {
+        return !line.isBlank()
+                && line.lines().map(String::strip).allMatch(text -> text.isEmpty() || text.startsWith("#"));
     }
 
     private static Optional<String> scheduler(List<String> words) {

@@ -26,7 +26,8 @@ record JobWarnings(Values values, Substitution substitution, String node) {
 
     static String missingHandler(String job) {
         return "is empty, so the schedule, retries and after of " + job + " start runs only on a node with its Java"
-                + " handler; list those nodes in nodes, or give the job a command";
+                + " handler; give the job a command, use expectSchedule if cron starts it, or list the handler's nodes"
+                + " in nodes";
     }
 
     private void checkCommand(IndexerSettings job, String path) {
@@ -44,7 +45,9 @@ record JobWarnings(Values values, Substitution substitution, String node) {
                 values.warn(
                         path,
                         "${" + name + "} is replaced when the file is loaded, so the shell runs its value as code;"
-                                + " write \"$" + name + "\" to pass it as one argument");
+                                + " to pass it as one argument, write \"$" + name + "\" or \"$${" + name
+                                + ":-DEFAULT}\""
+                                + " outside the shell's single quotes");
             }
         }
         CommandWarnings.of(job.command(), job.policy()).forEach(warning -> values.warn(path, warning));

@@ -18,6 +18,7 @@ public final class ShellLine {
                     + "|(?<separator>[;&|()\\n])",
             Pattern.DOTALL);
     private static final Pattern BACKGROUND = Pattern.compile("(?<![&|<>])&(?![&>])");
+    private static final Pattern QUOTED_OR_NO_BREAK_SPACE = Pattern.compile("'[^']*+'|\"[^\"]*+\"|(\\xA0)");
     private static final Pattern RETURNS_AT_ONCE = Pattern.compile("disown|echo|exit|true|:|done|fi|esac|}");
 
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w./][\\w./+-]*");
@@ -72,6 +73,24 @@ public final class ShellLine {
             afterWord = token.group("word") != null;
         }
         return OptionalInt.empty();
+    }
+
+    /** Rewrites Bash's {@code &> FILE}, which a POSIX shell reads as {@code &} and a separate redirection. */
+    static String withPosixRedirections(String line) {
+        return TOKEN.matcher(line).replaceAll(token -> {
+            String text = token.group();
+            if (text.startsWith("&>") && !line.startsWith("&", token.start() - 1)) {
+                text = (line.startsWith(" ", token.start() - 1) ? "" : " ") + text.substring(1) + " 2>&1";
+            }
+            return Matcher.quoteReplacement(text);
+        });
+    }
+
+    /** Replaces the no-break spaces outside quotes, which pasting from a web page leaves between words. */
+    static String withPlainSpaces(String line) {
+        return QUOTED_OR_NO_BREAK_SPACE
+                .matcher(line)
+                .replaceAll(found -> found.group(1) == null ? Matcher.quoteReplacement(found.group()) : " ");
     }
 
     /** Whether the shell exits right after it has started a command with {@code &}. */

@@ -98,6 +98,10 @@ final class YamlParser {
         if (problem.contains("mapping values are not allowed")) {
             return "check the indentation, and put quotes around a value that contains \": \"";
         }
+        if (problem.equals("expected <block end>, but found '<scalar>'")) {
+            return "text follows the end of a value; check the indentation, or quote the whole value, as in"
+                    + " '\"$PHP\" feed.php'";
+        }
         if (problem.endsWith("but got {")) {
             return "inside brackets or braces, a value that contains { or ${ needs quotes";
         }

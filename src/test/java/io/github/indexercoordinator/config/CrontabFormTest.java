@@ -59,6 +59,8 @@ final class CrontabFormTest {
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
             bin/feed ${STORE}             ¦ write "$STORE"
+            bin/feed ${STORE:-de}         ¦ "$${STORE:-DEFAULT}"
+            "# bin/feed"                  ¦ is only a comment
             bin/feed &                    ¦ starts in the background
             flock /tmp/a bin/feed         ¦ flock excludes only
             bin/notify --channel #ops     ¦ write command: 'bin/notify --channel \\#ops'
@@ -75,6 +77,14 @@ final class CrontabFormTest {
 
     private LoadedConfiguration load() {
         return new LoadedConfiguration(folder);
+    }
+
+    @Test
+    void aLineThatStartsWithAQuotedWordGetsAdvice() {
+        assertThat(load().faultsOf("jobs:\n  a:\n    command: \"$PHP\" feed.php"))
+                .singleElement()
+                .asString()
+                .contains("c.yaml:3:", "quote the whole value");
     }
 
     @Test

@@ -39,6 +39,12 @@ final class TypingMistakesTest {
             ⏎- sh⏎- -c⏎- 'cd /tmp⏎  bin/feed'                ¦ [sh, -c, 'cd /tmp && bin/feed']
             ⏎- sh⏎- -c⏎- >-⏎  bin/feed \\⏎  --full           ¦ [sh, -c, 'bin/feed --full']
             ⏎- sh⏎- -c⏎- echo "run # 1"                      ¦ [sh, -c, 'echo "run # 1"']
+            bin/feed &> feed.log                             ¦ 'bin/feed > feed.log 2>&1'
+            [sh, -c, 'sleep 4&>>a && b &>/dev/null']         ¦ [sh, -c, 'sleep 4 >>a 2>&1 && b >/dev/null 2>&1']
+            ! grep -q ERROR feed.log                         ¦ '! grep -q ERROR feed.log'
+            ! bin/is-stale                                   ¦ '! bin/is-stale'
+            [sh, -c, ! bin/is-stale]                         ¦ [sh, -c, '! bin/is-stale']
+            php a.php\u00a0--full "1\u00a0kg"                ¦ 'php a.php --full "1\u00a0kg"'
             """)
     void theWarningShowsACorrectedCommandThatCausesNone(String written, String corrected) {
         assertThat(commandWarnings(written)).singleElement().asString().endsWith(", write command: " + corrected);
@@ -52,6 +58,10 @@ final class TypingMistakesTest {
                 "[sh, -c, 'x \"$0\"', ARG]",
                 "[bash, job.sh, -c, conf, more]",
                 "[php,artisan,report]",
+                "bash -c 'bin/feed &> feed.log'",
+                "bin/feed &&> done",
+                "!!str bin/feed --full",
+                "bin/feed #nightly",
                 "[su, -s, /bin/sh, -c, 'php feed.php', www-data]",
                 "['/opt/my app/run', 'two --words']",
                 "[ssh, host, bin/feed --full]",
