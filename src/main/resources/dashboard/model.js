@@ -19,6 +19,7 @@ export class Model {
   programs = []; // who holds locks that are no indexers'
   servers = []; // {node, version, goneSince}; empty if unknown
   problems = [];
+  deploymentWaitingOn = null;
   configuration = ""; // the node's hash
   partial = []; // why not all of the last 24 hours is known
   hoursFrom = 0;
@@ -59,6 +60,7 @@ export class Model {
   status(answer, receivedAt = Date.now()) {
     this.configuration = answer.configuration;
     this.problems = answer.problems;
+    this.deploymentWaitingOn = answer.deploymentWaitingOn;
     const gone = Object.entries(answer.gone ?? {}).map(([node, goneSince]) => ({ node, goneSince }));
     this.servers = [...gone, ...(answer.nodes ?? [])];
     const problems = Map.groupBy(answer.problems, (problem) => problem.subject);

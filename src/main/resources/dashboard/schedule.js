@@ -9,6 +9,7 @@ import { length } from "./times.js";
  * @property {Schedule | null} expectSchedule
  * @property {number | null} expectEveryMs
  * @property {string[]} after
+ * @property {{startable?: boolean} | null} lock the job's entry in /api/status
  */
 
 const BROWSER_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -20,12 +21,12 @@ const BROWSER_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 const cronText = ({ cron, zone }) => (zone === BROWSER_ZONE ? cron : `${cron} (${zone})`);
 
 /** @param {Job} job */
-export function scheduleText({ schedule, expectSchedule, expectEveryMs, after }) {
+export function scheduleText({ schedule, expectSchedule, expectEveryMs, after, lock }) {
   const parts = [
     schedule && cronText(schedule),
     !schedule && expectSchedule && `expected ${cronText(expectSchedule)}`,
     !schedule && expectEveryMs && `expected every ${length(expectEveryMs)}`,
     after.length > 0 && `after ${after.join(", ")}`,
   ];
-  return parts.filter(Boolean).join(", ") || "when triggered";
+  return parts.filter(Boolean).join(", ") || (lock?.startable === false ? "none" : "when triggered");
 }

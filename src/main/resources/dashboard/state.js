@@ -16,6 +16,8 @@ const awaitsDeployment = ({ lock }) => Boolean(lock?.blockedBy?.startsWith("exec
 
 /** The banner that stands for a deployment, in place of a state of every job. Empty if there is none. */
 export function deploymentText(model) {
+  const server = model.deploymentWaitingOn;
+  if (server) return `A deployment on ${server} is waiting for running jobs. New runs are held back.`;
   const job = [...model.indexers.values()].find(awaitsDeployment);
   if (!job) return "";
   const unresponsive = job.lock.alive === false ? " It has stopped sending heartbeats, so its locks will expire." : "";

@@ -253,6 +253,7 @@ Status:
       description: stores, or node if no lock store responds or is configured, so that this is only the node's own view.
     partial: { type: [string, "null"], description: Why the report is incomplete. }
     programs: { type: array, items: { $ref: "#/components/schemas/ProgramLock" } }
+    deploymentWaitingOn: { type: [string, "null"], description: The server on which a deployment waits for running jobs. }
     nodeNotes: { type: array, items: { type: string }, description: "What `nodes` leaves out, as text for people." }
     at: { type: string, format: date-time }
     configuration: { type: string, description: The hash of this node's configuration. }

@@ -452,7 +452,7 @@ final class StatusIT extends OneRedis {
         String text = done("status");
         assertTrue(
                 text.matches(
-                        "(?s).*stock +waiting .*; t-7 queued for [0-9]+ s; behind price on web2 \\(group catalog\\)\n.*"),
+                        "(?s).*stock +waiting .*; trigger t-7 queued for [0-9]+ s; behind price on web2 \\(group catalog\\)\n.*"),
                 text);
         assertThat(done("status stock")).contains("behind price").doesNotContainPattern("price +running");
     }

@@ -482,12 +482,14 @@ final class DashboardIT {
                 folder.resolve("deploy.yaml"),
                 "node: ci\nredis: { uris: ['%s'] }\n".formatted(redis.uri()) + Fleet.settings("30s", "price", "stock"));
         node.request("price", "t-1");
-        node.command("price").exit(0);
+        var running = node.command("price");
         open();
-        page.awaitText(PRICE + " .cell-state", "last run");
 
         try (CoordinatorProcess deployment = CoordinatorProcess.start(
                 folder, "-c", "deploy.yaml", "exec", "--all", "--wait=1m", "--", "sh", "-c", "read line; exit 3")) {
+            page.awaitText("#deployment", "A deployment on ci is waiting for running jobs.");
+            running.exit(0);
+            page.awaitText(PRICE + " .cell-state", "last run");
             page.awaitText("#deployment", "Deployment in progress: exec --all on ci. ");
             assertThat(page.text("#row-group .badge").lines()).containsExactly("ok", "idle");
             assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);

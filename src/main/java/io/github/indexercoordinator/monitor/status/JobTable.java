@@ -149,7 +149,7 @@ final class JobTable {
         String blocker = outlook.isDeploying(job) ? "" : job.fields().text("blockedBy");
         return job.fields().object("waiting").map(waiting -> {
             String trigger = waiting.text("triggerId");
-            return (trigger.isEmpty() ? "one more run" : trigger) + " queued"
+            return (trigger.isEmpty() ? "one more run" : "trigger " + trigger) + " queued"
                     + waiting.instant("since").map(at -> " for " + since(at)).orElse("")
                     + (blocker.isEmpty() ? "" : "; behind " + blocker);
         });

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.status;
 
 import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Reservation;
@@ -91,7 +92,8 @@ final class StatusJson {
                                 .map(nodes -> array(nodes.live(), this::node))
                                 .orElse(null))
                 .put("gone", fleet.nodes().map(StatusJson::gone).orElse(null))
-                .put("nodeNotes", new JsonArray(nodeNotes()));
+                .put("nodeNotes", new JsonArray(nodeNotes()))
+                .put("deploymentWaitingOn", deploymentWaitingOn().orElse(null));
         return new StatusReport(json, outlook());
     }
 
@@ -104,10 +106,18 @@ final class StatusJson {
                         .map(this::nextSlot)
                         .or(() -> job.due().map(DueTime::at))
                         .ifPresent(at -> expected.put(job.name(), at)));
-        return new StatusReport.Outlook(
-                expected,
-                fleet.sharedLocks().get(Deployment.LOCK).flatMap(LockStatus::holder),
-                fleet.sharedLocks().get(Reservation.FLEET).flatMap(LockStatus::holder));
+        return new StatusReport.Outlook(expected, holderOf(Deployment.LOCK));
+    }
+
+    /** A deployment holds the reservation while it waits for running jobs. */
+    private Optional<String> deploymentWaitingOn() {
+        return holderOf(Reservation.FLEET)
+                .filter(reservation -> holderOf(Deployment.LOCK).isEmpty())
+                .map(reservation -> reservation.node().orElse("an unknown server"));
+    }
+
+    private Optional<Holder> holderOf(String sharedLock) {
+        return fleet.sharedLocks().get(sharedLock).flatMap(LockStatus::holder);
     }
 
     private Instant nextSlot(Schedule schedule) {

@@ -31,10 +31,9 @@ public final class StatusReport {
      *
      * @param expectedRuns by job, when a run is next expected that no node schedules
      * @param deployment the holder of a running {@code exec --all}
-     * @param waitingDeployment the holder of the reservation that a deployment takes while it waits for running jobs
      */
-    record Outlook(Map<String, Instant> expectedRuns, Optional<Holder> deployment, Optional<Holder> waitingDeployment) {
-        static final Outlook NONE = new Outlook(Map.of(), Optional.empty(), Optional.empty());
+    record Outlook(Map<String, Instant> expectedRuns, Optional<Holder> deployment) {
+        static final Outlook NONE = new Outlook(Map.of(), Optional.empty());
 
         boolean isDeploying(JobReport job) {
             return deployment

@@ -37,7 +37,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         report.outlook()
                 .deployment()
                 .map(this::deployment)
-                .or(() -> report.outlook().waitingDeployment().map(StatusText::waitingDeployment))
+                .or(this::waitingDeployment)
                 .ifPresent(text -> lines.addAll(banner(text)));
         lines.addAll(new JobTable(report, coloured, showsLeases()).lines());
         List<String> storeDifferences = showsLeases() ? perJob(StatusText::storeDifference) : List.of();
@@ -59,11 +59,12 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
                 .toList();
     }
 
-    private static Cell waitingDeployment(Holder reservation) {
-        return new Cell(
-                "A deployment on " + reservation.node().orElse("an unknown server")
-                        + " is waiting for running jobs. New runs are held back.",
-                Style.fg_yellow);
+    private Optional<Cell> waitingDeployment() {
+        return Optional.of(report.fields().text("deploymentWaitingOn"))
+                .filter(server -> !server.isEmpty())
+                .map(server -> new Cell(
+                        "A deployment on " + server + " is waiting for running jobs. New runs are held back.",
+                        Style.fg_yellow));
     }
 
     private Cell deployment(Holder holder) {

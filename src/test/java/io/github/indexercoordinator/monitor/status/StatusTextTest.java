@@ -2,13 +2,11 @@ package io.github.indexercoordinator.monitor.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.indexercoordinator.lock.Holder;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class StatusTextTest {
@@ -108,12 +106,7 @@ final class StatusTextTest {
 
     @Test
     void waitingDeploymentIsOneLine() {
-        Holder reservation = new Holder(
-                "#reserved", "web1:1:0123456789abcdef", Optional.empty(), "redis", Optional.empty(), Optional.empty());
-        StatusReport report = new StatusReport(
-                new JsonObject(), new StatusReport.Outlook(Map.of(), Optional.empty(), Optional.of(reservation)));
-
-        assertThat(new StatusText(report, Map.of(), /* coloured= */ false).lines())
+        assertThat(text(JsonObject.of("deploymentWaitingOn", "web1")))
                 .contains("A deployment on web1 is waiting for running jobs. New runs are held back.");
     }
 
