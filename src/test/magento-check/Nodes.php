@@ -56,9 +56,12 @@ final class Nodes
         $this->command('trigger', $job, ...$options);
     }
 
+    /** The checks kill nodes on purpose, and the warning about a past crash stays for an hour. */
     public function areHealthy(): bool
     {
-        return json_decode($this->command('status', '--json'), true)['problems'] === [];
+        $problems = json_decode($this->command('status', '--json'), true)['problems'];
+
+        return array_diff(array_column($problems, 'kind'), ['node-crashed']) === [];
     }
 
     public function command(string ...$arguments): string
