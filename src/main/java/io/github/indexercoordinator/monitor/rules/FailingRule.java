@@ -109,7 +109,7 @@ final class FailingRule implements HealthRule {
 
     /** The end of a summary. Empty without a reason, which older versions do not record. */
     static String execResult(String reason, Duration duration) {
-        return reason.startsWith("exit code ") ? " with " + reason + " after " + TimeText.of(duration) : "";
+        return reason.startsWith("exit code ") ? " with " + reason + " after " + TimeText.fine(duration) : "";
     }
 
     private static String cause(RunInfo last) {

@@ -59,7 +59,8 @@ final class NoEligibleNodeRule extends NodeRule {
                         job.id(),
                         "No node can run the handler of " + job.id() + listed,
                         "Start the application that has the handler,"
-                                + " or restart it if its log says that the handler has not stopped");
+                                + " or restart it if its log says that the handler has not stopped."
+                                + " If cron starts this job, remove its schedule, retries and after, and set expectSchedule");
     }
 
     private static boolean includes(List<Member> members, IndexerSettings job) {

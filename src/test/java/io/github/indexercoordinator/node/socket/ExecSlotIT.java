@@ -164,6 +164,9 @@ final class ExecSlotIT {
             assertThat(Exit.of(site.asNobody(MEMBER, "exec -q --slot nope -- true"))
                             .code())
                     .isEqualTo(64);
+            Exit refused = Exit.of(site.asNobody(MEMBER, "trigger -q prefixed"));
+            assertThat(refused.code()).isEqualTo(69);
+            assertThat(refused.err()).contains("cannot start prefixed", "run it with exec");
             eventually("both run", () -> site.ranConfiguredCommand("late") && site.ranConfiguredCommand("paused"));
 
             Process run = site.asNobody(

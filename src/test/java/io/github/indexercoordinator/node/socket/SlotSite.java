@@ -31,6 +31,7 @@ final class SlotSite implements AutoCloseable {
               sibling: { group: g }
               paused: {}
               late: {}
+              prefixed: { command: [] }
               placeholder: { command: ["false"] }
             """;
 
