@@ -58,13 +58,14 @@ final class JournalFeed implements SubscriberFeed {
     public void start(Optional<EventId> lastSeen) {
         journal.readAfter(lastSeen).onComplete(read -> {
             position = lastSeen.orElse(read.succeeded() ? read.result().end() : position);
+            if (lastSeen.isEmpty() || read.failed()) {
+                // Before the stream opens, because other threads can add an event that the subscriber then expects.
+                memoryPosition = memory.resumePosition(lastSeen);
+            }
             // A subscriber that loses its connection before the first event also needs an id to resume from.
             stream.open(lastSeen.isEmpty() ? Optional.of(position) : Optional.empty());
             if (read.failed() && lastSeen.isPresent()) {
                 stream.gap(Gap.UNAVAILABLE);
-                memoryPosition = memory.resumePosition(lastSeen);
-            } else if (lastSeen.isEmpty()) {
-                memoryPosition = memory.resumePosition(Optional.empty());
             }
             deliver(read, 0);
             send();
