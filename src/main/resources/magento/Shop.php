@@ -138,6 +138,7 @@ final class Shop
         if (!isset($job['instance'], $job['method'])) {
             throw new RuntimeException("The cron job $code has no instance and method in the index group.");
         }
+        CatalogCaches::clear($this->objects);
         $schedule = $this->objects->create(Schedule::class)
             ->setJobCode($code)
             ->setStatus('running')

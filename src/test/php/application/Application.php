@@ -40,11 +40,13 @@ final class Application
         $shop->cache = new Cache($shop->storage);
         $shop->search = new Elasticsearch(self::searchClient());
         $shop->indexing = new Indexing($shop->storage, $shop->cache, $shop->search);
-        return new Stub(getObjectManager: new Stub(
+        $objects = new Stub(
             get: $shop->make(...),
             create: $shop->make(...),
             configure: fn ($configuration) => $shop->preferences += $configuration['preferences'] ?? [],
-        ));
+        );
+        $objects->_sharedInstances = [$shop->search, $shop->indexing->categories];
+        return new Stub(getObjectManager: $objects);
     }
 
     public function handler(int $level, string $message): never

@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Fake;
 
+use Magento\Catalog\Model\ProductCategoryList;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch;
 
 /** The indexers and their views. The price index is in a dimension table. */
@@ -29,9 +30,13 @@ final class Indexing
 
     /** @var array<string, int> by view, the version that its state object holds */
     private array $loadedVersions = [];
+    public readonly ProductCategoryList $categories;
 
     public function __construct(private Storage $storage, private Cache $cache, private Elasticsearch $search)
     {
+        // A subclass, like the interceptor of a class that has plugins.
+        $this->categories = new class () extends ProductCategoryList {
+        };
     }
 
     /** @return array<string, array<string, mixed>> */
@@ -170,6 +175,9 @@ final class Indexing
     private function index(string $view, int $entity): void
     {
         Storage::trace("index $view $entity");
+        if ($view === 'catalogrule_product' && $this->categories->of($entity) !== '') {
+            Storage::trace("rules of {$this->categories->of($entity)}");
+        }
         if ($view === self::SEARCH) {
             $this->search->write($entity);
         }

@@ -11,6 +11,8 @@ final class Stub implements AnyInterface
 {
     /** @var array<string, mixed> */
     private array $methods;
+    /** @var list<object> the shared objects, if this is the object manager */
+    public array $_sharedInstances = []; // phpcs:ignore PSR2.Classes.PropertyDeclaration.Underscore -- Magento's name
 
     public function __construct(mixed ...$methods)
     {

@@ -47,6 +47,23 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
+    void rulesDoNotUseCategoriesThatAnEarlierUpdateOfTheRunHasCached() throws Exception {
+        shop.set("category-7", "shoes");
+        shop.change("catalogrule_product", 7);
+        shop.change(SEARCH, 1);
+        shop.set("search", BLOCKED);
+        Process php = holdAt("catalogrule_product", PhpScript.UPDATE_VIEWS, "--views-only");
+
+        shop.set("category-7", "sale");
+        shop.change("catalogrule_product", 7);
+        release(php);
+
+        assertThat(shop.trace())
+                .filteredOn(line -> line.startsWith("rules of"))
+                .containsExactly("rules of shoes", "rules of sale");
+    }
+
+    @Test
     void tierPriceReachesSearch() throws Exception {
         shop.change(PRICE, 7);
 

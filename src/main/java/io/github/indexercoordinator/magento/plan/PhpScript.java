@@ -39,7 +39,7 @@ public enum PhpScript {
         // The autoloader comes first, because some of the classes implement Magento's interfaces.
         source = "/* %s */ declare(strict_types=1); namespace IndexerCoordinator; require '%s';"
                         .formatted(file, BOOTSTRAP)
-                + Stream.of(("Database Shop CachePurger " + classes).split(" "))
+                + Stream.of(("Database CatalogCaches Shop CachePurger " + classes).split(" "))
                         .map(name -> read(name + ".php"))
                         .collect(Collectors.joining())
                 + read(file);
