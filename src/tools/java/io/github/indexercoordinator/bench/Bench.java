@@ -11,6 +11,7 @@ public final class Bench {
             "trigger",
             "handover",
             "fallback",
+            "sentinel",
             "many",
             "idle",
             "metrics",
@@ -62,6 +63,7 @@ public final class Bench {
             case "trigger" -> new TriggerPart();
             case "handover" -> new HandoverPart();
             case "fallback" -> new FallbackPart();
+            case "sentinel" -> new SentinelPart();
             case "idle" -> new IdlePart();
             case "metrics" -> new MetricsPart();
             case "status" -> new StatusPart();

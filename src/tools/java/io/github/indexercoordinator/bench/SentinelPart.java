@@ -1,0 +1,65 @@
+package io.github.indexercoordinator.bench;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+
+import io.github.indexercoordinator.testing.RedisGroup;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Site;
+import java.io.IOException;
+import java.util.Locale;
+
+/** The time from a replica's promotion until three nodes have moved all their connections to it. */
+final class SentinelPart implements Bench.Part {
+    private static final String CLIENT = "name=indexer-coordinator";
+
+    private enum Fault {
+        KILLED,
+        FROZEN,
+        ISOLATED,
+        SWITCHED
+    }
+
+    @Override
+    public void measure(Site site, Report report) throws Exception {
+        for (Fault fault : Fault.values()) {
+            try (RedisGroup group = new RedisGroup()) {
+                group.start();
+                report.row(
+                        "Promotion until the nodes have reconnected, primary "
+                                + fault.name().toLowerCase(Locale.ROOT),
+                        "%.1f s".formatted(secondsToReconnect(site, group, fault)));
+                site.stopNodes();
+            }
+        }
+    }
+
+    private static double secondsToReconnect(Site site, RedisGroup group, Fault fault) throws Exception {
+        int ofRedisServers = group.line().connections();
+        site.startNodes("""
+                redis: { topology: sentinel, sentinelMaster: %s, uris: %s }
+                jobs: { feed: { command: ["true"], directory: / } }
+                """.formatted(RedisGroup.NAME, group.uris()), "web1", "web2", "web3");
+        long connections = countLines(group.first(), CLIENT, "CLIENT", "LIST");
+        switch (fault) {
+            case KILLED -> group.first().kill();
+            case FROZEN -> group.first().freeze();
+            case ISOLATED -> group.line().cutOff(ofRedisServers);
+            case SWITCHED -> group.switchOver();
+        }
+        eventually("the promotion", () -> countLines(group.second(), "role:master", "INFO", "replication") > 0);
+        long start = System.nanoTime();
+        eventually("the nodes reconnect", () -> countLines(group.second(), CLIENT, "CLIENT", "LIST") >= connections);
+        return (System.nanoTime() - start) / 1e9;
+    }
+
+    private static long countLines(RedisProcess server, String text, String... command) {
+        try {
+            return server.ask(command)
+                    .lines()
+                    .filter(line -> line.contains(text))
+                    .count();
+        } catch (IOException closedByPromotion) {
+            return 0;
+        }
+    }
+}
