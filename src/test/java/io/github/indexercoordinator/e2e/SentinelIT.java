@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.github.indexercoordinator.testing.RedisGroup;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -98,7 +97,7 @@ final class SentinelIT {
     private void allGoesOnElsewhere() throws Exception {
         RedisProcess next = redis.second();
         // Until the nodes are there, work may go on where it was.
-        eventually("the nodes are at the new primary", () -> connections(next) == 3L * nodes.size());
+        eventually("the nodes are at the new primary", () -> RedisGroup.nodeConnections(next) == 3L * nodes.size());
         work.goesOn();
         work.check();
         assertFalse(command.stopped().isComplete());
@@ -110,16 +109,5 @@ final class SentinelIT {
                 nodes.stream()
                         .mapToInt(node -> node.events().count("lock-won", "price"))
                         .sum());
-    }
-
-    private static long connections(RedisProcess server) {
-        try {
-            return server.ask("CLIENT", "LIST")
-                    .lines()
-                    .filter(line -> line.contains("name=indexer-coordinator"))
-                    .count();
-        } catch (IOException promoted) { // which ends all connections
-            return 0;
-        }
     }
 }

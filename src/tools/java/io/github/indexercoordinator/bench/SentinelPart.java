@@ -3,15 +3,11 @@ package io.github.indexercoordinator.bench;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 
 import io.github.indexercoordinator.testing.RedisGroup;
-import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.Site;
-import java.io.IOException;
 import java.util.Locale;
 
 /** The time from a replica's promotion until three nodes have moved all their connections to it. */
 final class SentinelPart implements Bench.Part {
-    private static final String CLIENT = "name=indexer-coordinator";
-
     private enum Fault {
         KILLED,
         FROZEN,
@@ -39,27 +35,16 @@ final class SentinelPart implements Bench.Part {
                 redis: { topology: sentinel, sentinelMaster: %s, uris: %s }
                 jobs: { feed: { command: ["true"], directory: / } }
                 """.formatted(RedisGroup.NAME, group.uris()), "web1", "web2", "web3");
-        long connections = countLines(group.first(), CLIENT, "CLIENT", "LIST");
+        long connections = RedisGroup.nodeConnections(group.first());
         switch (fault) {
             case KILLED -> group.first().kill();
             case FROZEN -> group.first().freeze();
             case ISOLATED -> group.line().cutOff(ofRedisServers);
             case SWITCHED -> group.switchOver();
         }
-        eventually("the promotion", () -> countLines(group.second(), "role:master", "INFO", "replication") > 0);
+        eventually("the promotion", group::isReplicaPromoted);
         long start = System.nanoTime();
-        eventually("the nodes reconnect", () -> countLines(group.second(), CLIENT, "CLIENT", "LIST") >= connections);
+        eventually("the nodes reconnect", () -> RedisGroup.nodeConnections(group.second()) >= connections);
         return (System.nanoTime() - start) / 1e9;
-    }
-
-    private static long countLines(RedisProcess server, String text, String... command) {
-        try {
-            return server.ask(command)
-                    .lines()
-                    .filter(line -> line.contains(text))
-                    .count();
-        } catch (IOException closedByPromotion) {
-            return 0;
-        }
     }
 }

@@ -131,6 +131,27 @@ public final class RedisGroup implements AutoCloseable {
         return servers.get(1);
     }
 
+    /** Whether the former replica is now a primary. */
+    public boolean isReplicaPromoted() {
+        return countLines(second(), "role:master", "INFO", "replication") > 0;
+    }
+
+    /** The number of connections that nodes have to one of the servers. */
+    public static long nodeConnections(RedisProcess server) {
+        return countLines(server, "name=indexer-coordinator", "CLIENT", "LIST");
+    }
+
+    private static long countLines(RedisProcess server, String text, String... command) {
+        try {
+            return server.ask(command)
+                    .lines()
+                    .filter(line -> line.contains(text))
+                    .count();
+        } catch (IOException closedByPromotion) {
+            return 0;
+        }
+    }
+
     /** How others reach the first one. */
     public FaultProxy line() {
         return lines.get(0);
