@@ -23,6 +23,7 @@ include: []
 redis:
   # standalone, sentinel, cluster, redlock (3, 5 or 7 independent servers) or none. See docs/reference/redis.md.
   # With none, locks are kept in MySQL. Without MySQL they are in memory and exclude no other node.
+  # See "Run without a shared store" in docs/reference/operations.md.
   topology: standalone
   # The server, all sentinels, some cluster members or all Redlock servers. Use rediss:// for TLS, or
   # unix:///run/redis/redis.sock?db=0 for a socket. Avoid a database that Magento's cache:flush empties.
