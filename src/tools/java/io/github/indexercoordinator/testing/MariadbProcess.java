@@ -108,6 +108,10 @@ public final class MariadbProcess extends ServerProcess {
                 "--tmpdir=" + folder,
                 "--skip-name-resolve",
                 "--innodb-buffer-pool-size=32M"));
+        if (!program.isMysql() && options.stream().noneMatch(option -> option.startsWith("--ssl"))) {
+            // MariaDB 11.4 would spend seconds on generating a key at every start.
+            command.add("--skip-ssl");
+        }
         command.addAll(options);
         ProcessBuilder server = new ProcessBuilder(command)
                 .directory(folder.toFile())

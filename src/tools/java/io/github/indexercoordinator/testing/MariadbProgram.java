@@ -112,7 +112,8 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
 
     /** Creates a data directory by copying a template, because the installer takes seconds. */
     void install(Path data) throws Exception {
-        String version = Integer.toHexString((server + " " + Files.getLastModifiedTime(server)).hashCode());
+        String version =
+                Integer.toHexString((server + " " + Files.getLastModifiedTime(server) + commonOptions()).hashCode());
         Path template = CachedDirectory.get(
                         Path.of("target", "database-templates", version),
                         folder -> runInstaller(Files.createDirectory(folder.resolve("data"))))
@@ -133,8 +134,8 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
                 "--basedir=" + base,
                 "--datadir=" + data,
                 "--tmpdir=" + data.getParent(),
-                installer.equals(server) ? "--initialize-insecure" : "--auth-root-authentication-method=normal"));
-        command.addAll(asRoot());
+                isMysql() ? "--initialize-insecure" : "--auth-root-authentication-method=normal"));
+        command.addAll(commonOptions());
         Path log = data.resolveSibling("install.log");
         ProcessBuilder installing =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
@@ -155,12 +156,24 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
     List<String> server(Path data) {
         List<String> command =
                 new ArrayList<>(List.of(server.toString(), "--no-defaults", "--basedir=" + base, "--datadir=" + data));
-        command.addAll(asRoot());
+        command.addAll(commonOptions());
         return command;
     }
 
-    // It refuses to run as root unless told to.
-    private static List<String> asRoot() {
-        return System.getProperty("user.name").equals("root") ? List.of("--user=root") : List.of();
+    boolean isMysql() {
+        return installer.equals(server);
+    }
+
+    /** For the installer and the server. */
+    private List<String> commonOptions() {
+        List<String> options = new ArrayList<>();
+        if (System.getProperty("user.name").equals("root")) {
+            options.add("--user=root");
+        }
+        if (!isMysql()) {
+            // The default redo log has 96 MB, which each new server would have to copy.
+            options.add("--innodb-log-file-size=16M");
+        }
+        return options;
     }
 }
