@@ -9,8 +9,10 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,10 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
     private static final int WORK_MS = 20;
     private static final int PAUSE_MS = 30;
     private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    /** Outlasts {@link #close}, because a node can start a queued run until it has stopped. */
+    private static final Executor AFTER_WORK =
+            CompletableFuture.delayedExecutor(WORK_MS, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4);
     private final List<String> indexers;
@@ -50,14 +56,11 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
                 overlaps.add(indexer);
             }
             command.stopped().onSuccess(told -> end(indexer, command, 143));
-            var unused = threads.schedule(
-                    () -> {
-                        if (end(indexer, command, 0)) {
-                            lastCompleted.merge(indexer, begun, Math::max);
-                        }
-                    },
-                    WORK_MS,
-                    TimeUnit.MILLISECONDS);
+            AFTER_WORK.execute(() -> {
+                if (end(indexer, command, 0)) {
+                    lastCompleted.merge(indexer, begun, Math::max);
+                }
+            });
         }
     }
 
