@@ -6,7 +6,6 @@ import io.github.indexercoordinator.testing.NodeProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
-import java.util.List;
 
 /** Shows three nodes at work. Exit 0 if everything went as told, 1 if not; leaves nothing running either way. */
 public final class Demo {
@@ -20,14 +19,29 @@ public final class Demo {
         this.site = site;
     }
 
-    /** Plays the story from beginning to end; with {@code --magento} the one of a shop, with {@code --redlock} that of three independent servers. */
+    /** Takes one option of {@code scripts/demo}, or {@code --stay}, which that script passes in a terminal. */
     public static void main(String[] args) throws Exception {
         Narrator narrator = new Narrator(System.out, Boolean.getBoolean("colour"));
         Demo demo = new Demo(narrator, Site.untilExit("indexer-demo", narrator::silence));
-        Acts acts = List.of(args).contains("--magento")
-                ? demo::tellOfMagento
-                : List.of(args).contains("--redlock") ? demo::tellOfRedlock : demo::tell;
-        System.exit(demo.play(acts) ? 0 : 1);
+        String option = args.length == 0 ? "" : args[0];
+        Acts acts =
+                switch (option) {
+                    case "--all" ->
+                        (port, events, redis) ->
+                                demo.startFleet(port, events, redis).tell();
+                    case "--magento" -> demo::tellOfMagento;
+                    case "--redlock" -> demo::tellOfRedlock;
+                    default ->
+                        (port, events, redis) ->
+                                demo.startFleet(port, events, redis).showTakeover();
+                };
+        boolean passed = demo.play(acts);
+        if (passed && option.equals("--stay")) {
+            new Playground(demo.site, narrator).stayUntilSignal();
+        } else if (passed && option.isEmpty()) {
+            narrator.line("Run scripts/demo in a terminal to keep the fleet and its dashboard running.");
+        }
+        System.exit(passed ? 0 : 1);
     }
 
     /** What is to be told, once there is a Redis. */
@@ -51,12 +65,12 @@ public final class Demo {
         }
     }
 
-    private void tell(int port, EventFeed events, RedisShell redis) throws Exception {
+    private Story startFleet(int port, EventFeed events, RedisShell redis) throws Exception {
         narrator.say("Redis is listening on port " + port + "; starting MariaDB and three nodes");
         Fleet fleet = new Fleet(site, MariadbProcess.shared());
         fleet.start();
         narrator.say("all three are ready");
-        new Story(site, fleet, narrator, events, redis).tell();
+        return new Story(site, fleet, narrator, events, redis);
     }
 
     private void tellOfMagento(int port, EventFeed events, RedisShell redis) throws Exception {

@@ -16,6 +16,8 @@ final class Fleet {
     static final String GROUP = "catalog";
     static final List<String> OF_GROUP = List.of("cataloginventory_stock", "catalogsearch_fulltext");
     static final long TTL_MILLIS = 4000;
+    /** All nodes include this file. */
+    static final String JOBS_FILE = "jobs.yaml";
 
     private final Site site;
     private final MariadbProcess mariadb;
@@ -28,7 +30,14 @@ final class Fleet {
     /** Returns once all nodes are ready. */
     void start() throws Exception {
         copyWork();
+        Files.writeString(site.folder().resolve(JOBS_FILE), jobs());
         site.startNodes(settings(), "web1", "web2", "web3");
+    }
+
+    /** Starts a killed node again, and returns once it is ready. */
+    void restart(String node) throws Exception {
+        site.end(site.node(node));
+        site.startNodes(settings(), node);
     }
 
     private void copyWork() throws IOException {
@@ -46,15 +55,18 @@ final class Fleet {
                 redis: { uris: ["%s"], commandTimeout: 500ms }
                 mysql: { uri: "%s", commandTimeout: 500ms }
                 lock: { ttl: %dms, heartbeat: 1s, killGrace: 1s, minInterval: 1s }
-                indexers:
+                include: [%s]
+                """.formatted(site.redis().uri(), mariadb.uri("shop"), TTL_MILLIS, JOBS_FILE);
+    }
+
+    private String jobs() {
+        return """
+                jobs:
                   %s: { command: [bash, "%s", "%s"], directory: "%s", timeout: 1m }
                   %s: { command: [sleep, "2"], directory: /tmp, whenBusy: queue }
                   %s: { command: [sleep, "4"], directory: /tmp, group: %s }
                   %s: { command: [sleep, "1"], directory: /tmp, group: %s }
                 """.formatted(
-                        site.redis().uri(),
-                        mariadb.uri("shop"),
-                        TTL_MILLIS,
                         INDEXER,
                         work(),
                         site.folder(),

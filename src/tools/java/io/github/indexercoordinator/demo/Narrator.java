@@ -45,6 +45,10 @@ final class Narrator {
         text.lines().forEach(line -> print("          " + painted(CYAN, line)));
     }
 
+    void line(String text) {
+        print(text);
+    }
+
     void failure(String text) {
         print(painted(RED, text));
     }

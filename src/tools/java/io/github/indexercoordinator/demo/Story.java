@@ -20,6 +20,8 @@ final class Story {
     private static final String KEY = "indexer_lock:" + Fleet.INDEXER;
     private static final String LEDGER = "{" + KEY + "}:ledger";
     private static final String FOREIGN = "backup-script";
+    private static final String KILL_SCENE =
+            "The winner is killed during a run: its job stops before the lease expires";
 
     private final Site site;
     private final Fleet fleet;
@@ -35,6 +37,16 @@ final class Story {
         this.redis = redis;
     }
 
+    /** The short demo, which ends with three running nodes. */
+    void showTakeover() throws Exception {
+        JsonObject won = race();
+        narrator.act(KILL_SCENE);
+        kill(won);
+        runCompletes(anotherTakesOver(won));
+        fleet.restart(node(won));
+        narrator.say(node(won) + " was restarted, and reports its crash as a warning");
+    }
+
     void tell() throws Exception {
         JsonObject won = race();
         sameTruthInRedis(won);
@@ -45,7 +57,7 @@ final class Story {
         JsonObject killed = winnerIsKilled();
         JsonObject repeated = anotherTakesOver(killed);
         JsonObject handedOn = nodeIsStopped(repeated);
-        lastNodeCompletes(handedOn);
+        runCompletes(handedOn);
         new FallbackStory(site, fleet, narrator).tell(events, redis);
     }
 
@@ -103,9 +115,14 @@ final class Story {
     }
 
     private JsonObject winnerIsKilled() throws Exception {
-        narrator.act("The winner is killed during a run: its job stops before the lease expires");
+        narrator.act(KILL_SCENE);
         trigger();
         JsonObject won = events.next("lock-won");
+        kill(won);
+        return won;
+    }
+
+    private void kill(JsonObject won) throws Exception {
         awaitWork(won);
         NodeProcess node = site.node(node(won));
         node.process().destroyForcibly();
@@ -118,7 +135,6 @@ final class Story {
         narrator.say("%d ms later all processes of the run have exited; last output: %s"
                 .formatted((System.nanoTime() - killed) / 1_000_000, lastBeat(won)));
         redis.show("PTTL", KEY);
-        return won;
     }
 
     private JsonObject anotherTakesOver(JsonObject killed) throws Exception {
@@ -151,7 +167,7 @@ final class Story {
         return won;
     }
 
-    private void lastNodeCompletes(JsonObject running) throws Exception {
+    private void runCompletes(JsonObject running) throws Exception {
         narrator.act("The triggered run finally completes");
         JsonObject released = events.next("released");
         check(runId(running).equals(runId(released)), "the last run is the one that ends");

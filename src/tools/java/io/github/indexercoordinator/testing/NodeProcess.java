@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
  * stopped and killed. Its configuration and its log lie in one folder, under the node's name.
  */
 public final class NodeProcess {
+    public static final String TOKEN = "not-a-secret";
 
     // Several JVMs that start at once on a busy machine.
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
@@ -43,7 +44,7 @@ public final class NodeProcess {
     static NodeProcess start(String name, Path folder, String settings, List<String> jvmOptions) throws IOException {
         int port = Ports.free();
         // A token of its own, so that none is made in the home of whoever runs this.
-        String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(name, port);
+        String own = "node: %s%nhttp: { port: %d, token: %s }%n".formatted(name, port, TOKEN);
         Path file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);
         Path log = folder.resolve(name + ".log");
         return new NodeProcess(name, port, log, launch(folder, file, log, jvmOptions));

@@ -8,7 +8,7 @@ public final class Signal {
      * The option of {@code env} for a process that must receive signals. A build ignores HUP under nohup and INT in
      * the background of a script. Its children inherit that, and a JVM cannot handle a signal that is ignored.
      */
-    static final String RESET_ALL = "--default-signal";
+    public static final String RESET_ALL = "--default-signal";
 
     private Signal() {}
 
