@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationYaml;
+import io.github.indexercoordinator.config.DefaultDirectory;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.Schedule;
@@ -32,6 +33,7 @@ final class ConfigCommand extends Subcommand {
     void check() throws ConfigurationException {
         Configuration configuration = load(Purpose.NODE);
         PermissionChecks.writable(configuration).forEach(finding -> note("warning: " + finding.line()));
+        DefaultDirectory.warning(configuration).ifPresent(warning -> note("warning: " + warning));
         int jobs = configuration.indexers().size();
         say(configuration.file() + " is valid: " + jobs + (jobs == 1 ? " job" : " jobs") + ", hash "
                 + configuration.hash());

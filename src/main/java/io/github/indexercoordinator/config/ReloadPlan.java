@@ -63,16 +63,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
             return new ReloadPlan(active, restartRequired);
         }
         checkLeases(loaded, SlowestStore.of(active.redis(), active.mysql()));
-        return new ReloadPlan(
-                merge(
-                        active,
-                        loaded,
-                        new EffectiveSettings(
-                                loaded.settings().sources(),
-                                settings,
-                                loaded.settings().references(),
-                                loaded.settings().missingIncludes())),
-                restartRequired);
+        return new ReloadPlan(merge(active, loaded, loaded.settings().withValues(settings)), restartRequired);
     }
 
     private static boolean isRequiredByMagento(Configuration configuration) {
