@@ -39,11 +39,14 @@ PauseRequest:
     for: { type: string, description: A duration such as 30m. The default is 1h and the maximum is 7d. }
     forMs: { type: integer, format: int64, description: The same in milliseconds; takes precedence. }
     reason: { type: string, description: At most 200 characters. }
+    keepLonger: { type: boolean, description: Whether a longer pause stays as it is. }
 
 PauseResult:
   type: object
   required: [indexer, paused, missedAt]
   properties:
+    message: { type: string, description: The result as the command prints it. Its wording can change. }
+    wasPaused: { type: boolean, description: Whether the job was paused before this request. }
     indexer: { type: string }
     paused: { oneOf: [{ $ref: "#/components/schemas/Pause" }, { type: "null" }] }
     missedAt:
@@ -89,6 +92,7 @@ Cancellation:
   required: [indexer, stoppedOn, droppedTrigger, droppedRetry, stillHeld]
   properties:
     indexer: { type: string }
+    message: { type: string, description: The result as the command prints it. Its wording can change. }
     stoppedOn: { type: [string, "null"], description: The node whose run is being stopped; null if there was no run. }
     droppedTrigger: { type: boolean, description: Whether a pending run was dropped. }
     droppedRetry: { type: boolean, description: Whether a pending retry was dropped. }

@@ -158,6 +158,7 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
+        - { name: by, in: query, schema: { type: string }, description: "The operator's name. A proxy's login wins." }
       requestBody:
         content:
           application/json: { schema: { $ref: "#/components/schemas/PauseRequest" } }
@@ -185,6 +186,7 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
+        - { name: reason, in: query, schema: { type: string }, description: Ends the pause only if it has this reason. }
       responses:
         "200":
           description: OK
@@ -265,6 +267,7 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
+        - { name: by, in: query, schema: { type: string }, description: "The operator's name. A proxy's login wins." }
       responses:
         "200":
           description: "OK, also if there was nothing to cancel."

@@ -2,14 +2,13 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.StoreSession;
-import io.github.indexercoordinator.cli.text.HolderText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.indexer.Canceller;
 import io.github.indexercoordinator.indexer.Revoker;
+import io.github.indexercoordinator.monitor.status.ActionText;
+import io.github.indexercoordinator.store.StoreConnections;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -32,6 +31,10 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Configuration configuration = root.configurationForStores();
+        if (!StoreConnections.hasSharedStore(configuration)) {
+            new NodeActions(this, configuration).cancel(job);
+            return ExitCode.DONE.value();
+        }
         String name = NamedIndexers.stoppable(job, configuration, root.host().clock());
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             Canceller.Result result = session.ask(servers -> {
@@ -47,30 +50,8 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
                             (store, why) -> note(
                                     store + " is unavailable (" + why
                                             + "); the nodes will copy the change to it later, but a run whose lock is only there continues"));
-            say(name + ": " + describe(result));
+            say(ActionText.cancelled(name, result));
         }
         return ExitCode.DONE.value();
-    }
-
-    private String describe(Canceller.Result result) {
-        List<String> done = new ArrayList<>();
-        result.stopped()
-                .ifPresent(stopped -> done.add(
-                        "stopping the run on " + stopped.event().holder().orElse("its node")));
-        if (result.droppedTrigger()) {
-            done.add("dropped the pending run");
-        }
-        if (result.droppedRetry()) {
-            done.add("dropped the pending retry");
-        }
-        if (result.dismissedMissedRun()) {
-            done.add("dismissed the run that it missed during a pause");
-        }
-        return (done.isEmpty() ? "nothing to cancel" : String.join(", and ", done))
-                + result.otherHolder()
-                        .map(holder -> "; " + HolderText.who(holder)
-                                + " holds the lock for something other than this job's run, such as a deployment."
-                                + " To stop that too: indexer-coordinator release " + job + " --force")
-                        .orElse("");
     }
 }

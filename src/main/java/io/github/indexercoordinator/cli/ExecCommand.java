@@ -6,6 +6,7 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.exec.ExecSession;
 import io.github.indexercoordinator.cli.exec.RecoveryWait;
 import io.github.indexercoordinator.cli.exec.SlotWait;
+import io.github.indexercoordinator.cli.exec.SocketExec;
 import io.github.indexercoordinator.cli.text.HolderText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
@@ -15,7 +16,6 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.indexer.LockTarget;
-import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.SlotCall;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
             "         [--slot[=DURATION]] JOB... -- COMMAND..."
         },
         description = {
-            "Runs a command while holding the locks of jobs. Does not need a node.",
+            "Runs a command while holding the locks of jobs. With Redis or MySQL, it needs no node.",
             "The command keeps your standard streams, directory and environment, and receives INT, TERM and HUP."
                     + " exec exits with the command's exit code. If the lease is lost, the command is stopped."
                     + " Child processes that outlive the command by more than waitForChildren are killed.",
@@ -134,7 +134,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         Configuration configuration = root.configuration();
         List<String> names = names(configuration);
         if (!StoreConnections.hasSharedStore(configuration)) {
-            throw new CommandFailure(ExitCode.CONFIGURATION, ExecMessages.NO_SHARED_STORE);
+            return runThroughNode(configuration, names);
         }
         if (slot != null && resumed == null) {
             Duration calledAt = calledUptime == null ? uptime : Duration.ofMillis((long) (1000 * calledUptime));
@@ -148,8 +148,34 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             ExecSession session =
                     loop.await(() -> Future.succeededFuture(session(loop, configuration, order, launcher)));
             Exec.Result result = loop.await(session::run);
-            return result instanceof Exec.Result.Held held ? refused(held.holder()) : session.exitCode(result);
+            return result instanceof Exec.Result.Held held
+                    ? refused(HolderText.line(held.holder()))
+                    : session.exitCode(result);
         }
+    }
+
+    private int runThroughNode(Configuration configuration, List<String> names) throws Exception {
+        if (slot != null || all) {
+            throw new CommandFailure(ExitCode.CONFIGURATION, ExecMessages.needsSharedStore(all ? "--all" : "--slot"));
+        }
+        if (resumed != null) {
+            throw new CommandFailure(ExitCode.LOCK_LOST, "the node that had the locks in its memory is gone");
+        }
+        Path socket = configuration
+                .door()
+                .map(door -> Path.of(door.socket()))
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.CONFIGURATION,
+                        "exec needs a shared lock store or the node's socket, but redis.topology is none;"
+                                + " set door.socket and restart the node, or configure Redis or MySQL"));
+        return new SocketExec(
+                        socket,
+                        names,
+                        LockTarget.of(configuration, names),
+                        checked(root.host().launchers().create()),
+                        root.host().clock(),
+                        this::note)
+                .run(command, patience(), this::refused);
     }
 
     private String slotId(Duration length, Instant called) {
@@ -269,9 +295,8 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         return names;
     }
 
-    private int refused(Holder holder) {
-        hint(HolderText.line(holder)
-                + (patience().isZero() ? "" : "; gave up waiting, so the command was not started"));
+    private int refused(String holder) {
+        hint(holder + (patience().isZero() ? "" : "; gave up waiting, so the command was not started"));
         return conflictExitCode();
     }
 

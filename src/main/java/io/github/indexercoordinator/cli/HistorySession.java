@@ -10,9 +10,11 @@ import io.github.indexercoordinator.config.StateFolder;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.HistoryUnavailable;
+import io.github.indexercoordinator.monitor.history.LedgerHistory;
 import io.github.indexercoordinator.monitor.history.NodeApiHistory;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.node.Servers;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
@@ -37,7 +39,15 @@ final class HistorySession {
             NodeTarget target,
             Function<FleetHistory, Future<T>> reader) {
         Servers servers = Servers.ofCommand(vertx, configuration, host.clock());
-        FleetHistory history = servers.history(sources(vertx, configuration, host, target));
+        // Most commands never need the HTTP client, and creating it is slow.
+        AtomicReference<@Nullable NodeClient> client = new AtomicReference<>();
+        NodeApiHistory node = new NodeApiHistory(path -> requireNonNull(client.updateAndGet(
+                        known -> known == null ? new NodeClient(vertx, target, configuration.fleet()) : known))
+                .find(path));
+        FleetHistory.Local local = sources(vertx, configuration, host, target, node);
+        FleetHistory history = StoreConnections.hasSharedStore(configuration)
+                ? servers.history(local)
+                : FleetHistory.ofOnlyNode(new LedgerHistory(node::locks, configuration.indexers()::keySet), local);
         return servers.stores()
                 .connected()
                 .transform(tried -> reader.apply(history))
@@ -49,7 +59,7 @@ final class HistorySession {
     }
 
     private static FleetHistory.Local sources(
-            Vertx vertx, Configuration configuration, HostParts host, NodeTarget target) {
+            Vertx vertx, Configuration configuration, HostParts host, NodeTarget target, History node) {
         Path state = StateFolder.usual(host.environment(), Path.of(System.getProperty("user.home")));
         Optional<History> disk = Optional.of(DiskHistory.directory(state, configuration))
                 .filter(Files::isReadable)
@@ -60,11 +70,6 @@ final class HistorySession {
                         configuration.output(),
                         InstantSource.system(),
                         Optional.empty()));
-        // Most commands never need the HTTP client, and creating it is slow.
-        AtomicReference<@Nullable NodeClient> client = new AtomicReference<>();
-        History node = new NodeApiHistory(path -> requireNonNull(client.updateAndGet(
-                        known -> known == null ? new NodeClient(vertx, target, configuration.fleet()) : known))
-                .find(path));
         return new FleetHistory.Local(
                 Optional.empty(), node, "the recent events that the node at " + target.url() + " saw itself", disk);
     }

@@ -124,7 +124,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 return showRun(vertx, history, found.get(), records.state(found.get()));
             }
             // The output may outlast the run's events.
-            return id == null ? none(records) : print(history, records.reference(job, id));
+            return id == null ? none(history, records) : print(history, records.reference(job, id));
         });
     }
 
@@ -265,7 +265,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     }
 
     /** It is no error that a job has never run, unless its full output is requested. */
-    private Future<ExitCode> none(RunRecords records) {
+    private Future<ExitCode> none(FleetHistory history, RunRecords records) {
         boolean neverRan = records.runs().isEmpty()
                 && Optional.ofNullable(records.locks().get(job))
                         .filter(status -> status.ledger().fence() == 0)
@@ -276,7 +276,9 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         if (records.page().outage().isEmpty()) {
             records.page().warning(TimeText::absolute).ifPresent(this::note);
         }
-        note(History.OTHER_DISKS);
+        if (history.hasOtherNodes()) {
+            note(History.OTHER_DISKS);
+        }
         return Future.succeededFuture(neverRan && !full ? ExitCode.DONE : ExitCode.UNAVAILABLE);
     }
 

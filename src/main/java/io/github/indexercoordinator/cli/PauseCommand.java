@@ -2,19 +2,18 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.StoreSession;
-import io.github.indexercoordinator.cli.text.HolderText;
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Changed;
 import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.monitor.status.ActionText;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
@@ -63,12 +62,16 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         Configuration configuration = all ? root.configuration() : root.configurationForStores();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
         Pause.Order order = order(configuration);
+        if (!StoreConnections.hasSharedStore(configuration)) {
+            new NodeActions(this, configuration).pause(names, order, keepLonger);
+            return ExitCode.DONE.value();
+        }
         change(
                         this,
                         configuration,
                         names,
                         (locks, name) -> keepLonger ? locks.pauseAtLeast(name, order) : locks.pause(name, order))
-                .forEach(this::say);
+                .forEach(paused -> say(ActionText.paused(paused, length)));
         return ExitCode.DONE.value();
     }
 
@@ -105,27 +108,5 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw misused(String.valueOf(e.getMessage()));
         }
-    }
-
-    private void say(Changed paused) {
-        String running = paused.before()
-                .holder()
-                .filter(held -> !held.revoked())
-                .map(held -> paused.before().currentRun().isPresent()
-                        ? "; the current run on " + HolderText.who(held) + " continues"
-                        : "; " + HolderText.who(held) + " keeps the lock")
-                .orElse("");
-        Pause before = paused.before().ledger().pause();
-        Optional<String> longer = paused.before()
-                .remainingPause()
-                .filter(left -> left.compareTo(length) > 0)
-                .map(left -> before.by() + " for " + TimeText.atMost(left)
-                        + (before.reason().isEmpty() ? "" : " (" + before.reason() + ")"));
-        String result = before.equals(paused.ledger().pause())
-                ? "stays paused" + longer.map(pause -> " by " + pause).orElse("")
-                : "paused for " + TimeText.of(length)
-                        + longer.map(pause -> "; this replaces the pause by " + pause)
-                                .orElse("");
-        say(paused.before().name() + ": " + result + running);
     }
 }

@@ -164,7 +164,7 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
 
     private static String done(Holder holder, boolean free) {
         if (!free) {
-            return "revoked: " + HolderText.who(holder)
+            return "revoked: " + holder.displayName()
                     + " stops the run without a retry; " + holder.name()
                     + " is free when it has stopped, at the latest "
                     + HolderText.in(holder);

@@ -1,17 +1,15 @@
 package io.github.indexercoordinator.cli;
 
-import static java.util.Objects.requireNonNull;
-
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Changed;
-import io.github.indexercoordinator.monitor.fleet.RunAdvice;
+import io.github.indexercoordinator.monitor.status.ActionText;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Future;
-import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,6 +34,8 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
             description = "Resume only the jobs that were paused with this reason.")
     private @Nullable String reason;
 
+    private boolean listedAny;
+
     ResumeCommand(CoordinatorCommand root) {
         super(root);
     }
@@ -44,14 +44,28 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Configuration configuration = all ? root.configuration() : root.configurationForStores();
         List<String> names = NamedIndexers.orAll(indexers, all, configuration, commandLine());
-        List<Changed> listed = PauseCommand.change(this, configuration, names, this::resume).stream()
-                .filter(change -> !all || needsMention(change))
-                .toList();
-        listed.forEach(change -> say(describe(change, configuration)));
-        if (listed.isEmpty()) {
+        if (StoreConnections.hasSharedStore(configuration)) {
+            PauseCommand.change(this, configuration, names, this::resume).stream()
+                    .filter(change -> !all || needsMention(change))
+                    .forEach(change -> list(ActionText.resumed(change, configuration.indexers())));
+        } else {
+            new NodeActions(this, configuration).resume(names, Optional.ofNullable(reason), result -> {
+                if (!all
+                        || result.flag("wasPaused")
+                        || result.instant("missedAt").isPresent()) {
+                    list(result.text("message"));
+                }
+            });
+        }
+        if (!listedAny) {
             say("No job needed to be resumed.");
         }
         return ExitCode.DONE.value();
+    }
+
+    private void list(String line) {
+        listedAny = true;
+        say(line);
     }
 
     private Future<Changed> resume(LockOperations locks, String job) {
@@ -61,20 +75,5 @@ final class ResumeCommand extends Subcommand implements Callable<Integer> {
     private static boolean needsMention(Changed change) {
         return change.before().remainingPause().isPresent()
                 || DroppedTrigger.outstanding(change.ledger()).isPresent();
-    }
-
-    private static String describe(Changed change, Configuration configuration) {
-        String job = change.before().name();
-        if (change.after().remainingPause().isPresent()) {
-            return job + ": stays paused by " + change.ledger().pause().by() + " for a different reason";
-        }
-        Instant now = Instant.ofEpochMilli(change.before().clockMicros() / 1000);
-        return job
-                + (change.before().remainingPause().isPresent() ? ": resumed" : ": was not paused")
-                + DroppedTrigger.outstanding(change.ledger())
-                        .map(at -> "; it missed a trigger at " + TimeText.clock(at, now) + ". To run it now: "
-                                + RunAdvice.of(
-                                        requireNonNull(configuration.indexers().get(job))))
-                        .orElse("");
     }
 }

@@ -119,6 +119,9 @@ public final class Exec implements Lease.Listener {
         /** Starts the work, or attaches to it if the order resumes a run. */
         GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException;
 
+        /** Reports the start or the end of the run. Only a lock store publishes these events. */
+        default void happened(CoordinatorEvent event) {}
+
         /** Reports who has the locks, each time that they are refused and the wait continues. */
         default void waiting(List<Holder> holders) {}
 
@@ -360,6 +363,7 @@ public final class Exec implements Lease.Listener {
         work = leased;
         slotRun = SlotRun.is(memory.ledger(), run.fence());
         leased.startRenewing();
+        workload.happened(events.begun(run, leased.stores()));
         var unused = endReservation();
         if (cancelled) {
             release(leased, run.neverStarted(wallClock.millis()), Optional.empty(), Duration.ZERO)
@@ -421,6 +425,7 @@ public final class Exec implements Lease.Listener {
             RunOutcome outcome = over.info().outcome();
             CoordinatorEvent event = events.released(
                     over, leased.stores(), outcome, exit, worked, worked, Optional.empty(), leased.killedChildren());
+            workload.happened(event);
             if (!slotRun || over.info().neverStarted()) {
                 return leased.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
             }

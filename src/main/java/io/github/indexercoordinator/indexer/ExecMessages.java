@@ -10,8 +10,9 @@ import java.util.Optional;
 
 /** What {@code exec} prints on standard error, whether the node or its own JVM holds the locks. */
 public record ExecMessages(List<String> locks) {
-    public static final String NO_SHARED_STORE =
-            "exec needs a shared lock store, but redis.topology is none; configure Redis or MySQL";
+    public static String needsSharedStore(String option) {
+        return "exec " + option + " needs a shared lock store, but redis.topology is none; configure Redis or MySQL";
+    }
 
     public String storeMissing(String store, Optional<String> cause, List<String> others) {
         String why = cause.map(text -> " (" + text + ")").orElse("");

@@ -156,11 +156,16 @@ public record LockTarget(
 
     /** A command that runs under these locks, with the caller's directory and standard streams. */
     public GuardedCommand command(LastRun run, List<String> words) {
+        return command(run.id(), CommandEnvironment.of(named().get(0), run, lockKey), words);
+    }
+
+    /** The same for a run that a node has granted, and of which only the id and the variables are known. */
+    public GuardedCommand command(String runId, Map<String, String> variables, List<String> words) {
         return new GuardedCommand(
-                run.id(),
+                runId,
                 words,
                 Optional.empty(),
-                CommandEnvironment.of(named().get(0), run, lockKey),
+                variables,
                 terms.killGrace(),
                 GuardedCommand.Streams.INHERITED,
                 waitForChildren);

@@ -58,4 +58,9 @@ public record Holder(
     public boolean external() {
         return node().isEmpty() && !revoked();
     }
+
+    /** The holder as messages name it. */
+    public String displayName() {
+        return revoked() ? "a cancelled run" : node().orElseGet(() -> "'" + ownerToken + "' (an external program)");
+    }
 }

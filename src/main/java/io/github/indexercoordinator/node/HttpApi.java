@@ -72,7 +72,7 @@ final class HttpApi {
                                 wallClock),
                         new IndexerRoutes(configuration.node(), jobs, locks, vertx.eventBus(), jobSettings),
                         new StatusRoutes(node.status, live.redactor()),
-                        new PauseRoutes(jobs, locks, node.stores.redis()::askNodesToReread),
+                        new PauseRoutes(jobs, live::jobs, locks, node.stores.redis()::askNodesToReread),
                         new SilenceRoutes(new Silences(node.stores.records()), node.fleet.monitor()),
                         new LockRoutes(jobs, locks, revoker, node.events),
                         new CancelRoutes(jobs, new Canceller(locks, revoker), node.events),

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.indexer.RunPings;
 import io.github.indexercoordinator.monitor.status.NodeStatus;
 import io.github.indexercoordinator.node.socket.DoorVerticle;
@@ -36,14 +37,20 @@ final class LocalSocket {
     }
 
     /** @param nodeContext on which triggers are passed to the node */
-    Future<?> listen(TriggerSources triggers, NodeStatus status, RunPings pings, Context nodeContext) {
+    Future<?> listen(
+            TriggerSources triggers,
+            NodeStatus status,
+            RunPings pings,
+            EventPublisher execHistory,
+            Context nodeContext) {
         HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
                 ? new SocketPage(status, live.redactor(), vertx)
                 : host.statusPage();
         return vertx.deployVerticle(new DoorVerticle(
                 live,
                 settings,
-                new DoorVerticle.Stores(stores().locks(), stores().health(), stores().sessions(host.clock())),
+                new DoorVerticle.Stores(
+                        stores().locks(), stores().health(), stores().sessions(host.clock()), execHistory),
                 host.launcher(),
                 pings,
                 host.clock(),

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.OutputSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJournal;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RecentEvents;
@@ -120,6 +121,14 @@ final class NodeHistory {
     /** Records this node's runs on disk. */
     Optional<RunRecorder> recorder() {
         return recorder;
+    }
+
+    /** Without a shared store, this node is the only place where an {@code exec} can be recorded. */
+    void recordExec(CoordinatorEvent event, boolean publishedByStore) {
+        if (!StoreConnections.hasSharedStore(live.current())) {
+            recent.publish(event, publishedByStore);
+            recorder.ifPresent(runs -> runs.publish(event, publishedByStore));
+        }
     }
 
     /** The output of this node's runs. */

@@ -168,8 +168,10 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> deployAll(rediscovery(), new DeploymentOptions(), sources))
                 .compose(deployed -> deployAll(node.triggerSources(), new DeploymentOptions(), sources))
                 .compose(deployed -> deploy(http, new DeploymentOptions(), reporters))
-                .compose(deployed ->
-                        withSocket(node, socket -> socket.listen(node.triggers, node.status, node.pings, context)))
+                .compose(deployed -> withSocket(
+                        node,
+                        socket -> socket.listen(
+                                node.triggers, node.status, node.pings, node.history::recordExec, context)))
                 .compose(listening -> node.stores.redis().checkSetup())
                 // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
                 .compose(checked -> deploy(node.fleet.monitor(), FleetSide.deployment(), reporters))

@@ -48,8 +48,10 @@ final class ConfigurationExamplesTest {
 
     @Test
     void quickStartCanBeAppendedToThePackagedFile() throws IOException {
-        String quickStart =
-                MarkdownPage.read(Path.of("README.md")).codeBlocks("yaml").get(0);
+        String quickStart = MarkdownPage.read(Path.of("README.md"))
+                .section("Protect a job")
+                .codeBlocks("yaml")
+                .get(0);
         assertThat(loader.of(Files.readString(PACKAGED) + quickStart).indexers())
                 .containsOnlyKeys("product_feed", "backup");
     }

@@ -124,7 +124,11 @@ final class InstalledFleet {
 
     /** Starts the nodes {@code web1}, {@code web2} and so on. */
     void start(Setup setup, int nodeCount) throws Exception {
-        storeSettings = stores.yaml(setup);
+        start(stores.yaml(setup), nodeCount);
+    }
+
+    void start(String storeYaml, int nodeCount) throws Exception {
+        storeSettings = storeYaml;
         for (int number = 1; number <= nodeCount; number++) {
             String name = "web" + number;
             nodes.add(RealNode.start(name, folder, settings(name)));

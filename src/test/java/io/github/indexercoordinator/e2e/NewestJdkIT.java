@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.testing.MarkdownPage;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.Site;
@@ -30,7 +31,10 @@ final class NewestJdkIT {
             Path folder = site.folder();
             Files.writeString(
                     Files.createDirectory(folder.resolve("bin")).resolve("export-feed.php"), "<?php echo 'exported';");
-            String example = Files.readString(Path.of("README.md")).replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1");
+            String example = MarkdownPage.read(Path.of("README.md"))
+                    .section("Protect a job")
+                    .codeBlocks("yaml")
+                    .get(0);
             Files.writeString(
                     folder.resolve("node.yaml"),
                     example.replace(

@@ -32,6 +32,16 @@ public record MarkdownPage(Path file, String text) {
         return pages;
     }
 
+    /** The text under a second-level heading. */
+    public MarkdownPage section(String heading) {
+        return new MarkdownPage(
+                file,
+                Stream.of(text.split("(?m)^## "))
+                        .filter(section -> section.startsWith(heading + "\n"))
+                        .findFirst()
+                        .orElseThrow(() -> new AssertionError(file + " has no section " + heading)));
+    }
+
     public List<String> codeBlocks(String language) {
         return FENCED.matcher(text)
                 .results()

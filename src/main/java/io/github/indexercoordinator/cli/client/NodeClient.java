@@ -70,7 +70,8 @@ public final class NodeClient {
         return ask(HttpMethod.GET, path, Buffer.buffer());
     }
 
-    private Future<JsonObject> ask(HttpMethod method, String path, Buffer body) {
+    /** Like {@link #get}, for any method. */
+    public Future<JsonObject> ask(HttpMethod method, String path, Buffer body) {
         return ask(method, path, body, this::judge);
     }
 

@@ -42,8 +42,8 @@ public final class StoreSession implements AutoCloseable {
         if (!StoreConnections.hasSharedStore(configuration)) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,
-                    "neither Redis nor MySQL is configured, so the locks are in the node's own memory; use the"
-                            + " node's HTTP API");
+                    "this command needs a shared lock store, but neither Redis nor MySQL is configured; configure one,"
+                            + " or use the node's HTTP API to silence a problem or release a lock");
         }
         return new StoreSession(configuration, clock);
     }

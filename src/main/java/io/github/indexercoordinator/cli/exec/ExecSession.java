@@ -202,7 +202,7 @@ public final class ExecSession implements Exec.Workload {
         return who + (why.isEmpty() ? "no reply within commandTimeout" : String.join("; ", why));
     }
 
-    private static Throwable failure(Throwable cause) {
+    static Throwable failure(Throwable cause) {
         if (cause instanceof CommandStartException) {
             return new CommandFailure(NOT_STARTED, String.valueOf(cause.getMessage()));
         }

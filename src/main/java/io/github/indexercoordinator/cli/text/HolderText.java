@@ -17,7 +17,7 @@ public final class HolderText {
         if (holder.revoked()) {
             return lock(holder) + " was revoked; it is free " + in(holder);
         }
-        return lock(holder) + " is held by " + who(holder) + "; "
+        return lock(holder) + " is held by " + holder.displayName() + "; "
                 + holder.remainingTtl()
                         .map(left -> "its lease expires in " + EventText.seconds(left) + " unless it is renewed")
                         .orElse("the lock has no expiry, so its owner must delete it");
@@ -27,7 +27,8 @@ public final class HolderText {
     public static String waitingFor(List<Holder> holders) {
         Map<String, String> byOwner = new LinkedHashMap<>();
         holders.forEach(holder -> byOwner.putIfAbsent(
-                holder.ownerToken(), lock(holder) + (holder.node().isPresent() ? " on " : ", held by ") + who(holder)));
+                holder.ownerToken(),
+                lock(holder) + (holder.node().isPresent() ? " on " : ", held by ") + holder.displayName()));
         return "waiting for " + String.join(", ", byOwner.values());
     }
 
@@ -48,12 +49,5 @@ public final class HolderText {
         return holder.remainingTtl()
                 .map(left -> "in " + EventText.seconds(left))
                 .orElse("only after release --force --now");
-    }
-
-    /** The holder's node, that somebody has revoked it, or the token of a program that is none of ours. */
-    public static String who(Holder holder) {
-        return holder.revoked()
-                ? "a cancelled run"
-                : holder.node().orElseGet(() -> "'" + holder.ownerToken() + "' (an external program)");
     }
 }

@@ -14,6 +14,7 @@ import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.time.VertxTimers;
@@ -225,7 +226,11 @@ public final class TriggerSession {
 
         @Override
         public Future<Optional<JsonObject>> askNode(String reason) {
-            return transport.askNode(job).onSuccess(decision -> report.sentOverHttp(job, node, reason));
+            return transport.askNode(job).onSuccess(decision -> {
+                if (StoreConnections.hasSharedStore(configuration)) {
+                    report.sentOverHttp(job, node, reason);
+                }
+            });
         }
 
         @Override

@@ -47,6 +47,7 @@ public final class FleetHistory implements History {
     private final Optional<History> relay;
     private final LedgerHistory ledgers;
     private final Local local;
+    private final boolean onlyNode;
 
     /** The id of the run that a command reads from the disk, because the run's node did not respond. */
     private volatile String readFromDisk = "";
@@ -72,6 +73,12 @@ public final class FleetHistory implements History {
      * @param relay reaches the other nodes; empty without Redis
      */
     public FleetHistory(List<History> redis, Optional<History> relay, LedgerHistory ledgers, Local local) {
+        this(redis, relay, ledgers, local, /* onlyNode= */ false);
+    }
+
+    private FleetHistory(
+            List<History> redis, Optional<History> relay, LedgerHistory ledgers, Local local, boolean onlyNode) {
+        this.onlyNode = onlyNode;
         this.redis = List.copyOf(redis);
         this.relay = relay;
         this.ledgers = ledgers;
@@ -81,6 +88,16 @@ public final class FleetHistory implements History {
     /** The history without any store, from which a node answers the other nodes. */
     public static FleetHistory of(Local local) {
         return new FleetHistory(List.of(), Optional.empty(), LedgerHistory.NONE, local);
+    }
+
+    /** The history of a node without a shared store. No other node exists, so its own events are all that there are. */
+    public static FleetHistory ofOnlyNode(LedgerHistory ledgers, Local local) {
+        return new FleetHistory(List.of(), Optional.empty(), ledgers, local, /* onlyNode= */ true);
+    }
+
+    /** Whether runs can be on other servers. */
+    public boolean hasOtherNodes() {
+        return !onlyNode;
     }
 
     /** Why Redis is not used after this failure. */
@@ -121,10 +138,12 @@ public final class FleetHistory implements History {
         return local.node().read(query).transform(recent -> {
             if (recent.succeeded()) {
                 Outage outage = new Outage(reason, List.of(local.contents()));
-                return addFromDisk(query, recent.result()).map(page -> page.withOutage(outage));
+                return addFromDisk(query, recent.result())
+                        .map(page -> onlyNode ? page.asComplete() : page.withOutage(outage));
             }
-            Outage outage =
-                    new Outage(reason + "; " + recent.cause().getMessage(), List.of("the runs on this server's disk"));
+            Outage outage = new Outage(
+                    (onlyNode ? "" : reason + "; ") + recent.cause().getMessage(),
+                    List.of("the runs on this server's disk"));
             return local.disk()
                     .map(disk -> disk.read(query))
                     .orElseGet(() -> Future.failedFuture(recent.cause()))
@@ -288,10 +307,13 @@ public final class FleetHistory implements History {
     private Future<Coverage> replayWithoutRedis(Query query, String reason, Consumer<EventEntry> reader, int replayed) {
         return readWithoutRedis(query, reason).compose(page -> {
             page.events().forEach(reader);
+            // Skipped triggers are not on the disk, so even the only node cannot replay all events.
+            Outage onlyRecent = new Outage(reason, List.of(local.contents()));
             int total = replayed + query.limit();
             return page.next().isPresent() && total < MAX_EVENTS
                     ? replayWithoutRedis(query.olderThan(page.next().get()), reason, reader, total)
-                    : Future.succeededFuture(new Coverage(Optional.empty(), page.outage()));
+                    : Future.succeededFuture(
+                            new Coverage(Optional.empty(), page.outage().or(() -> Optional.of(onlyRecent))));
         });
     }
 

@@ -203,6 +203,10 @@ public interface History {
                     .toList();
         }
 
+        Page asComplete() {
+            return new Page(events, next, since, Optional.of(since), Optional.empty());
+        }
+
         Page withOutage(Outage cause) {
             return new Page(events, next, since, Optional.empty(), Optional.of(cause));
         }

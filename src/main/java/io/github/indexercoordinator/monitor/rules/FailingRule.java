@@ -15,6 +15,7 @@ import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.store.StoreConnections;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -163,8 +164,10 @@ final class FailingRule implements HealthRule {
             return "It ran under exec, which keeps no output. Check the caller's log on " + node;
         }
         return fleet.outputOnlyOn(node)
+                        .filter(only -> StoreConnections.hasSharedStore(fleet.configuration()))
                         .map(only -> "The output is on " + only + ". Run there: ")
-                        .orElse("") + "indexer-coordinator logs " + job.name()
+                        .orElse("")
+                + "indexer-coordinator logs " + job.name()
                 + (runId.isEmpty() ? "" : " --run=" + runId);
     }
 }

@@ -39,7 +39,7 @@ record ProblemsText(StatusReport report, Map<String, OutputPart> outputs, boolea
 
     /** Missing data does not count as healthy. A partial report has said so already. */
     private List<String> noProblems() {
-        if (report.partial().isPresent()) {
+        if (report.limitation().isPresent()) {
             return List.of();
         }
         List<String> missing = report.fields().list("missing", String.class);

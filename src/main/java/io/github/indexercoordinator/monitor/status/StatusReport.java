@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.status;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -91,6 +92,15 @@ public final class StatusReport {
     /** Why the report is incomplete. */
     public Optional<String> partial() {
         return Optional.of(fields.text("partial")).filter(reason -> !reason.isEmpty());
+    }
+
+    /** Like {@link #partial}, but empty if the locks are in the node's memory, because that node knows everything. */
+    Optional<String> limitation() {
+        boolean onlyNode = fields.objects("stores").stream()
+                .anyMatch(store -> store.text("store").equals(MemoryLockStore.NAME) && store.flag("up"));
+        return partial()
+                .filter(reason ->
+                        !onlyNode || !fields.list("missing", String.class).isEmpty());
     }
 
     /** Why jobs could not be read although the stores are up. A store outage is reported as a problem instead. */

@@ -32,7 +32,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
 
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        report.partial().ifPresent(why -> lines.addAll(banner(new Cell(why, Style.fg_red))));
+        report.limitation().ifPresent(why -> lines.addAll(banner(new Cell(why, Style.fg_red))));
         lines.addAll(new ProblemsText(report, outputs, coloured).lines());
         report.outlook()
                 .deployment()

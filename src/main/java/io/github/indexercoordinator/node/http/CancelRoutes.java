@@ -4,6 +4,7 @@ import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.indexer.Canceller;
 import io.github.indexercoordinator.indexer.Revoker;
 import io.github.indexercoordinator.lock.LockOperations.Revocation;
+import io.github.indexercoordinator.monitor.status.ActionText;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
@@ -26,7 +27,7 @@ public record CancelRoutes(KnownJobs jobs, Canceller canceller, EventPublisher e
 
     private void cancel(RoutingContext request, String job) {
         canceller
-                .cancel(job, ProxyLogin.operator(request, "http@"))
+                .cancel(job, ProxyLogin.declaredOperator(request, "http@"))
                 .onSuccess(result -> {
                     result.stopped().ifPresent(this::publish);
                     request.json(toJson(job, result));
@@ -46,6 +47,7 @@ public record CancelRoutes(KnownJobs jobs, Canceller canceller, EventPublisher e
                         result.stopped().flatMap(run -> run.event().holder()).orElse(null))
                 .put("droppedTrigger", result.droppedTrigger())
                 .put("droppedRetry", result.droppedRetry())
-                .put("stillHeld", result.otherHolder().isPresent());
+                .put("stillHeld", result.otherHolder().isPresent())
+                .put("message", ActionText.cancelled(job, result));
     }
 }

@@ -1,12 +1,14 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Durations;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.UnfitException;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
+import io.github.indexercoordinator.monitor.status.ActionText;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -15,13 +17,20 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * {@code PUT /api/pauses/{indexer}}: has an indexer start nothing on any node for a while; {@code DELETE}: ends that. Both may be
  * repeated.
  */
-public record PauseRoutes(KnownJobs indexers, LockOperations locks, Supplier<Future<Void>> wakeNodes)
+public record PauseRoutes(
+        KnownJobs indexers,
+        Supplier<Map<String, IndexerSettings>> settings,
+        LockOperations locks,
+        Supplier<Future<Void>> wakeNodes)
         implements HttpRoutes {
     @Override
     public void mount(Router router) {
@@ -33,21 +42,35 @@ public record PauseRoutes(KnownJobs indexers, LockOperations locks, Supplier<Fut
 
     private void put(RoutingContext request) {
         String indexer = Parameters.known(request.pathParam("indexer"), indexers);
-        String by = ProxyLogin.operator(request, "http:");
-        answer(request, locks.pause(indexer, order(request, by)), indexer);
+        String by = ProxyLogin.declaredOperator(request, "http:");
+        PauseRequest asked = read(request, by);
+        Pause.Order order = asked.order();
+        answer(
+                request,
+                asked.keepLonger() ? locks.pauseAtLeast(indexer, order) : locks.pause(indexer, order),
+                changed -> ActionText.paused(changed, order.length()));
     }
 
     private void delete(RoutingContext request) {
         String indexer = Parameters.known(request.pathParam("indexer"), indexers);
-        answer(request, locks.resume(indexer), indexer);
+        // An empty reason selects the pauses that have none.
+        List<String> reason = request.queryParam("reason");
+        answer(
+                request,
+                reason.isEmpty() ? locks.resume(indexer) : locks.resume(indexer, reason.get(0)),
+                changed -> ActionText.resumed(changed, settings.get()));
     }
 
-    /** Reads nothing, or {@code {"for": "1h", "forMs": 3600000, "reason": "…"}}, of which each may be missing. */
-    private static Pause.Order order(RoutingContext request, String by) {
+    private record PauseRequest(Pause.Order order, boolean keepLonger) {}
+
+    /** The body and each of its fields are optional. */
+    private static PauseRequest read(RoutingContext request, String by) {
         return JsonBody.read(
                 request,
                 "The body must be empty or a JSON object such as {\"for\": \"1h\", \"reason\": \"deploy\"}.",
-                body -> new Pause.Order(length(body), by, body.getString("reason", "")));
+                body -> new PauseRequest(
+                        new Pause.Order(length(body), by, body.getString("reason", "")),
+                        Boolean.TRUE.equals(body.getBoolean("keepLonger"))));
     }
 
     private static Duration length(JsonObject order) throws UnfitException {
@@ -57,10 +80,15 @@ public record PauseRoutes(KnownJobs indexers, LockOperations locks, Supplier<Fut
         return order.getValue("for") == null ? Pause.DEFAULT_LENGTH : Durations.read(order.getString("for"));
     }
 
-    private void answer(RoutingContext request, Future<LockOperations.Changed> change, String indexer) {
+    private void answer(
+            RoutingContext request,
+            Future<LockOperations.Changed> change,
+            Function<LockOperations.Changed, String> message) {
         change.compose(changed -> wakeNodes.get().map(changed))
                 .onSuccess(changed -> request.json(new JsonObject()
-                        .put("indexer", indexer)
+                        .put("indexer", changed.before().name())
+                        .put("message", message.apply(changed))
+                        .put("wasPaused", changed.before().remainingPause().isPresent())
                         .put("paused", LockJson.pause(changed.after()))
                         .put(
                                 "missedAt",

@@ -45,6 +45,14 @@ record ProxyLogin(Optional<URI> publicUrl, TokenRule tokenRule) implements HttpR
                         () -> addressPrefix + request.request().remoteAddress().hostAddress());
     }
 
+    /** Like {@link #operator}, but a client without a login may name its user in the parameter {@code by}. */
+    static String declaredOperator(RoutingContext request, String addressPrefix) {
+        return Parameters.text(request, "by")
+                .filter(name -> user(request).isEmpty())
+                .map(PrintableText::excerpt)
+                .orElseGet(() -> operator(request, addressPrefix));
+    }
+
     /** The origin as browsers send it, which omits the scheme's default port. */
     static String origin(URI url) {
         int defaultPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;

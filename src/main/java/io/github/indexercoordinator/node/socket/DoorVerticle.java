@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.OperatorGroup;
+import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.indexer.RunPings;
@@ -74,8 +75,13 @@ public final class DoorVerticle extends VerticleBase {
     private final Promise<Void> empty = Promise.promise();
     private boolean stopping;
 
-    /** The lock stores, their health, and the database in which a killed command may leave statements running. */
-    public record Stores(LockStores locks, StoreHealth health, Optional<DatabaseSessions> database) {}
+    /**
+     * The lock stores, their health, and the database in which a killed command may leave statements running.
+     *
+     * @param execHistory receives the start and the end of each {@code exec}
+     */
+    public record Stores(
+            LockStores locks, StoreHealth health, Optional<DatabaseSessions> database, EventPublisher execHistory) {}
 
     /**
      * Not deployed yet.
@@ -124,7 +130,7 @@ public final class DoorVerticle extends VerticleBase {
                 task -> context.runOnContext(now -> task.run()));
         HoldFiles files = new HoldFiles(Path.of(place + "-holds"));
         Lifelines lifelines = new Lifelines(Path.of(place + "-lifelines"));
-        SocketLocks locks = new SocketLocks(configuration, host, guards, pings, files);
+        SocketLocks locks = new SocketLocks(configuration, host, guards, pings, stores.execHistory(), files);
         OrphanedHolds orphans = new OrphanedHolds(vertx, clock, lifelines);
         orphans.resumeAll(files, locks);
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));

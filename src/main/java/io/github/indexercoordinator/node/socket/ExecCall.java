@@ -2,6 +2,8 @@ package io.github.indexercoordinator.node.socket;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
@@ -33,6 +35,7 @@ final class ExecCall implements Exec.Workload {
     private final boolean resumes;
     private final CommandLauncher guards;
     private final RunPings pings;
+    private final EventPublisher history;
     private final BootClock clock;
     private final Consumer<String> lines;
     private @Nullable Exec exec;
@@ -51,6 +54,7 @@ final class ExecCall implements Exec.Workload {
             boolean resumes,
             CommandLauncher guards,
             RunPings pings,
+            EventPublisher history,
             BootClock clock,
             Consumer<String> lines) {
         this.target = target;
@@ -58,6 +62,7 @@ final class ExecCall implements Exec.Workload {
         this.resumes = resumes;
         this.guards = guards;
         this.pings = pings;
+        this.history = history;
         this.clock = clock;
         this.lines = lines;
         this.guard = new RelayedGuard(lines, clock);
@@ -99,6 +104,11 @@ final class ExecCall implements Exec.Workload {
         }
         guard.attach(run.ownerToken(), first, requireNonNull(exec)::signal);
         return guard;
+    }
+
+    @Override
+    public void happened(CoordinatorEvent event) {
+        history.publish(event, /* publishedByStore= */ false);
     }
 
     @Override

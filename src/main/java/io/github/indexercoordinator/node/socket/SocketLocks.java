@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.socket;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.LockKeys;
+import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.indexer.ExecMessages;
@@ -36,6 +37,7 @@ final class SocketLocks {
     private final WorkHost host;
     private final CommandLauncher guards;
     private final RunPings pings;
+    private final EventPublisher history;
     private final HoldFiles files;
     private final SecureRandom random = new SecureRandom();
     private final Set<Exec> active = new HashSet<>();
@@ -48,11 +50,17 @@ final class SocketLocks {
     };
 
     SocketLocks(
-            LiveConfiguration configuration, WorkHost host, CommandLauncher guards, RunPings pings, HoldFiles files) {
+            LiveConfiguration configuration,
+            WorkHost host,
+            CommandLauncher guards,
+            RunPings pings,
+            EventPublisher history,
+            HoldFiles files) {
         this.configuration = configuration;
         this.host = host;
         this.guards = guards;
         this.pings = pings;
+        this.history = history;
         this.files = files;
     }
 
@@ -87,7 +95,6 @@ final class SocketLocks {
         if (target.locks().stream().anyMatch(LockKeys::isChosen)) {
             throw new IllegalArgumentException("exec accepts only configured jobs and groups");
         }
-        requireSharedStore();
         Duration patience = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
         RunInfo info = RunInfo.exec(node(), LockTarget.execKind(configuration.current(), names));
         Exec.Order order = new Exec.Order(target, patience, patience, info, resumed.isPresent());
@@ -96,15 +103,11 @@ final class SocketLocks {
 
     /** One try of {@code exec --slot}. If it is granted, this holds the locks until the client's command has exited. */
     ExecCall slot(String job, SlotCall call, Consumer<String> lines) {
-        requireSharedStore();
-        return start(Exec.Order.ofSlot(configuration.current(), job, call), List.of(job), Optional.empty(), lines);
-    }
-
-    /** Otherwise every server would win a slot, and a line would work only while the node is up. */
-    private void requireSharedStore() {
         if (!StoreConnections.hasSharedStore(configuration.current())) {
-            throw new IllegalArgumentException(ExecMessages.NO_SHARED_STORE);
+            // Every server would win the slot.
+            throw new IllegalArgumentException(ExecMessages.needsSharedStore("--slot"));
         }
+        return start(Exec.Order.ofSlot(configuration.current(), job, call), List.of(job), Optional.empty(), lines);
     }
 
     /** Continues an {@code exec --slot} that this user has started through an earlier process of this node. */
@@ -127,7 +130,7 @@ final class SocketLocks {
 
     private ExecCall start(Exec.Order order, List<String> names, Optional<String> resumed, Consumer<String> lines) {
         ExecCall call = new ExecCall(
-                order.target(), new ExecMessages(names), order.resumes(), guards, pings, host.clock(), lines);
+                order.target(), new ExecMessages(names), order.resumes(), guards, pings, history, host.clock(), lines);
         Exec exec = create(order, () -> resumed.orElseGet(this::newToken), call);
         track(exec, call.take(exec));
         return call;

@@ -116,7 +116,7 @@ final class TestNode implements Readiness {
                 new LockRoutes(indexers, operations, revoker, (event, publishedByStore) -> events.add(event)),
                 new CancelRoutes(
                         indexers, new Canceller(operations, revoker), (event, publishedByStore) -> events.add(event)),
-                new PauseRoutes(indexers, operations, Future::succeededFuture),
+                new PauseRoutes(indexers, Map::of, operations, Future::succeededFuture),
                 new DashboardRoutes(vertx, Version.uplot()),
                 overview(),
                 new IndexerRoutes(

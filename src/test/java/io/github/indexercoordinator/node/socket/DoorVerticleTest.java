@@ -88,9 +88,9 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void execNeedsALockStoreAsItDoesInAJvm() throws Exception {
+    void aSlotNeedsASharedStore() throws Exception {
         try (Program program = connect()) {
-            assertEquals("error " + ExecMessages.NO_SHARED_STORE, ask(program, "exec price group.both"));
+            assertEquals("error " + ExecMessages.needsSharedStore("--slot"), ask(program, "slot 60 0 0 price"));
             assertEquals("error exec accepts only configured jobs and groups", ask(program, "exec report"));
             assertTrue(ask(program, "lock 0 price a").startsWith("ok "));
         }

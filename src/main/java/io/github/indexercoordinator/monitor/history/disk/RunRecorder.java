@@ -7,7 +7,6 @@ import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
-import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.OutputChunk;
 import io.github.indexercoordinator.indexer.RunOutputs;
@@ -116,7 +115,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
 
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
-        if (event instanceof LockWon start && start.kind() == RunKind.JOB) {
+        if (event instanceof LockWon start) {
             begin(start);
             add(start.run(), event);
         } else if (event instanceof LockLost loss) {

@@ -1,0 +1,162 @@
+package io.github.indexercoordinator.cli.exec;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.exec.NodeSocket.Line;
+import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.indexer.ExecMessages;
+import io.github.indexercoordinator.indexer.LockTarget;
+import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Runs {@code exec} when the locks are in the local node's memory. The node holds the locks and sends each deadline, as
+ * it does for the launcher's socket client. This process starts its own guard, so the node may belong to another user.
+ *
+ * @param names the jobs and groups as the user named them
+ * @param alarms receives the lines for standard error
+ */
+public record SocketExec(
+        Path socket,
+        List<String> names,
+        LockTarget target,
+        CommandLauncher launcher,
+        BootClock clock,
+        Consumer<String> alarms) {
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    /** No other variable is accepted from the node. */
+    private static final Pattern RUN_VARIABLE =
+            Pattern.compile("\0(INDEXER_(?:ID|FENCE|ATTEMPT|LOCK_KEY|LOCK_OWNER|TRIGGER_ID))=([\\w.:/@{}-]*)(?=\0)");
+
+    /**
+     * Blocks until the command has ended, and returns the exit code.
+     *
+     * @param patience how long to wait for a lock that is held
+     * @param refused receives a sentence about the holder, and returns the exit code
+     */
+    public int run(List<String> command, Duration patience, ToIntFunction<String> refused) throws Exception {
+        Duration start = clock.now();
+        try (NodeSocket node = new NodeSocket(socket)) {
+            while (true) {
+                node.send("exec " + String.join(" ", names));
+                Line reply = node.receive(REPLY_TIMEOUT);
+                if (!reply.verb().equals("no")) {
+                    return supervise(node, launch(node, reply, command));
+                }
+                if (clock.now().minus(start).compareTo(patience) >= 0) {
+                    return refused.applyAsInt(reply.text());
+                }
+                Thread.sleep(RETRY_DELAY.toMillis());
+            }
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE,
+                    "cannot reach the local node at " + socket + " (" + e.getMessage()
+                            + "); with redis.topology: none, exec needs a running node and access to its socket");
+        }
+    }
+
+    private GuardedProcess launch(NodeSocket node, Line grant, List<String> command)
+            throws CommandFailure, InterruptedException {
+        Line deadlines = grant.verb().equals("guard") ? node.receive(REPLY_TIMEOUT) : grant;
+        Map<String, String> variables = RUN_VARIABLE
+                .matcher(grant.text())
+                .results()
+                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2)));
+        String owner = variables.getOrDefault("INDEXER_LOCK_OWNER", "");
+        if (!deadlines.verb().equals("until") || OwnerToken.node(owner).isEmpty()) {
+            node.send("empty 0 ended"); // Nothing was started, so a late grant can be released at once.
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE,
+                    messages().about("the node at " + socket + " granted no lock: " + deadlines.text()));
+        }
+        Promise<GuardedProcess> started = Promise.promise();
+        Signals.pass(signal -> started.future().onSuccess(process -> process.signal(signal.name())));
+        try {
+            GuardedProcess process = launcher.launch(
+                    target.command(OwnerToken.runId(owner), variables, command), term(deadlines), line -> {});
+            started.complete(process);
+            return process;
+        } catch (CommandStartException notStarted) {
+            node.send("empty " + ExecSession.NOT_STARTED);
+            throw new CommandFailure(ExecSession.NOT_STARTED, String.valueOf(notStarted.getMessage()));
+        }
+    }
+
+    private int supervise(NodeSocket node, GuardedProcess process) throws CommandFailure, InterruptedException {
+        process.aboutToKillChildren().onSuccess(lingering -> process.killChildren());
+        process.ended().onComplete(ended -> node.wakeUp());
+        boolean leaseHeld = passOnDeadlines(node, process);
+        if (!leaseHeld) {
+            process.stop();
+        }
+        GuardedProcess.Ending ending = process.ended()
+                .recover(unproven -> Future.failedFuture(ExecSession.failure(unproven)))
+                .await();
+        node.send("empty " + ending.exitCode() + (ending.byItself() ? "" : " ended")
+                + (ending.killedChildren() ? " children" : ""));
+        boolean stored = awaitRelease(node);
+        if (!leaseHeld || !ending.byItself()) {
+            throw new CommandFailure(
+                    ExitCode.LOCK_LOST, messages().about("the lease is lost; the command was stopped"));
+        }
+        if (!stored) {
+            alarms.accept(messages().resultNotStored());
+        }
+        return ending.exitCode();
+    }
+
+    /** Returns true when the command has ended, and false as soon as the lease is lost. */
+    private boolean passOnDeadlines(NodeSocket node, GuardedProcess process) throws InterruptedException {
+        while (true) {
+            // If the node hangs, the guard stops the command at its last deadline.
+            Line line = node.receive(ChronoUnit.YEARS.getDuration());
+            if (line.verb().equals("until") && !term(line).stopAt().isZero()) {
+                process.extend(term(line));
+                node.send("until " + line.text());
+            } else if (line.verb().equals("note")) {
+                alarms.accept(line.text());
+            } else {
+                return line.equals(Line.WOKEN);
+            }
+        }
+    }
+
+    private boolean awaitRelease(NodeSocket node) throws InterruptedException {
+        while (true) {
+            Line line = node.receive(REPLY_TIMEOUT);
+            if (line.verb().equals("note")) {
+                alarms.accept(line.text());
+            } else if (!line.verb().equals("until") && !line.equals(Line.WOKEN)) {
+                return line.verb().equals("ok");
+            }
+        }
+    }
+
+    /** The times are centiseconds of the boot clock. A stop time of zero means that the lease is lost. */
+    private static GuardTerm term(Line deadlines) {
+        String[] times = deadlines.text().split(" ", -1);
+        return new GuardTerm(
+                Duration.ofMillis(10 * Long.parseLong(times[0])), Duration.ofMillis(10 * Long.parseLong(times[1])));
+    }
+
+    private ExecMessages messages() {
+        return new ExecMessages(names);
+    }
+}
