@@ -34,8 +34,11 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the types that docs/reference/embedding.md declares as the Java API. */
+@Tag("slow")
 final class JavaApiIT {
     private static final String ROOT = "io.github.indexercoordinator.";
     private static final Pattern CODE = Pattern.compile("`([\\w.]+)`");
@@ -86,16 +89,15 @@ final class JavaApiIT {
         assertThat(exitCode).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
-    @Tag("slow")
-    @Test
-    void listedTypesAreCompatibleWithTheLastRelease() throws Exception {
-        List<JApiClass> compared = compare(Release.V0_3.jar(), Release.CURRENT_JAR);
+    @ParameterizedTest
+    @EnumSource(names = {"V0_3", "V0_4"})
+    void listedTypesAreCompatibleWithTheLastRelease(Release release) throws Exception {
+        List<JApiClass> compared = compare(release.jar(), Release.CURRENT_JAR);
 
         assertThat(compared).extracting(JApiClass::getFullyQualifiedName).containsAll(listedTypes());
         assertThat(incompatibilities(compared)).isEmpty();
     }
 
-    @Tag("slow")
     @Test
     void removalsAreDetected() throws Exception {
         // In this direction, the settings that were added since 0.2 count as removed.

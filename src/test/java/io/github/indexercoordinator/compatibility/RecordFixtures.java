@@ -43,7 +43,12 @@ public final class RecordFixtures {
                 .filter(line -> !line.matches(" *(#.*)?"))
                 .toList();
         Files.write(release.fixture("coordinator.yaml"), everyKey);
-        String page = release.compareTo(Release.V0_2) < 0 ? "docs/operations.md" : "docs/redis.md";
+        String page =
+                switch (release) {
+                    case FORMAT_1, FORMAT_2 -> "docs/operations.md";
+                    case V0_2, V0_3 -> "docs/redis.md";
+                    default -> "docs/reference/redis.md";
+                };
         List<String> acl = Files.readAllLines(release.tree().resolve(page)).stream()
                 .filter(line -> line.startsWith("ACL SETUSER coordinator"))
                 .toList();

@@ -12,7 +12,8 @@ enum Release {
     FORMAT_1("54bbb14"),
     FORMAT_2("51e1fd7"),
     V0_2("0f7ecdf"),
-    V0_3("27bf61d7");
+    V0_3("27bf61d7"),
+    V0_4("aca70610");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 

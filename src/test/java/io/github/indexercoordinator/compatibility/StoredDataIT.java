@@ -48,7 +48,10 @@ final class StoredDataIT {
         "V0_2,BOTH",
         "V0_3,REDIS",
         "V0_3,MYSQL",
-        "V0_3,BOTH"
+        "V0_3,BOTH",
+        "V0_4,REDIS",
+        "V0_4,MYSQL",
+        "V0_4,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

@@ -14,20 +14,21 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node is upgraded two hours after the last release stored a deployment, a silence and runs on disk. */
+/** A node is upgraded two hours after an earlier release stored a deployment, a silence and runs on disk. */
 @Tag("slow")
 final class StoredOperationsIT {
     private static final Duration AGE = Duration.ofHours(2);
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS", "MYSQL"})
-    void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Setup setup, @TempDir Path folder) throws Exception {
+    @CsvSource({"V0_3, REDIS", "V0_3, MYSQL", "V0_4, REDIS", "V0_4, MYSQL"})
+    void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
+            throws Exception {
         try (TestStores stores = new TestStores();
                 JarNode node = new JarNode("web1", folder, stores.yaml(setup) + OperationsScenario.SETTINGS)) {
-            StoredData.restore(Release.V0_3, OperationsScenario.FIXTURES, AGE, stores, setup);
-            StoredData.restoreRuns(Release.V0_3, AGE, node, setup);
+            StoredData.restore(release, OperationsScenario.FIXTURES, AGE, stores, setup);
+            StoredData.restoreRuns(release, AGE, node, setup);
             node.start(Release.CURRENT_JAR);
 
             checkSilence(node);
