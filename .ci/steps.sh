@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Runs the steps of .ci/run under time limits, and reports their times.
 
+# shellcheck source=src/build/test-times.sh
+. src/build/test-times.sh
+
 logs=target/ci
 overall_limit=$((85 * 60))
 declare -A running=()
@@ -20,7 +23,9 @@ start() {
     timeout --verbose --kill-after=2m "$limit" "${@:3}" &
     trap 'kill $!; wait $!' TERM
     wait $! || code=$?
-    printf '%6ds  %s (exit code %d)\n' $((SECONDS - started)) "$name" "$code" >>"$logs/times"
+    read -ra stat <"/proc/$BASHPID/stat" # Fields 16 and 17 are the children's CPU time, in centiseconds.
+    printf '%6ds  %s (%ds of CPU, exit code %d)\n' \
+      $((SECONDS - started)) "$name" $(((stat[15] + stat[16]) / 100)) "$code" >>"$logs/times"
     exit "$code"
   ) &
   running[$name]=$!
@@ -48,6 +53,13 @@ background() {
   start "$@" >"$logs/$1.log" 2>&1
 }
 
+finish_all() {
+  local name
+  for name in "${!running[@]}"; do
+    finish "$name"
+  done
+}
+
 stop_steps() {
   local name
   [ "${#running[@]}" = 0 ] || kill "${running[@]}" 2>/dev/null || true
@@ -58,9 +70,7 @@ stop_steps() {
 
 print_times() {
   echo "== Slowest test classes"
-  find target -maxdepth 2 -name 'TEST-*.xml' -exec \
-    sed -n 's/^<testsuite .* name="io.github.indexercoordinator.\([^"]*\)" time="\([0-9]*\).*/\2 \1/p' {} + |
-    sort -rn | awk 'NR <= 20 { printf "%6ds  %s\n", $1, $2 }'
+  test_times | awk 'NR <= 20 { printf "%6ds  %s\n", $1, $2 }'
   echo "== Steps"
   cat "$logs/times"
 }

@@ -41,12 +41,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Jobs that are Java code, on embedded nodes with real lock stores. */
+@Tag("slow")
 final class JobHandlerIT {
     private static final String JOB = "indexers: { report: { command: [], minInterval: 0s } }\n";
     private static final String SHORT_LEASE = "lock: { ttl: 8s, heartbeat: 1s, killGrace: 1s }\n";

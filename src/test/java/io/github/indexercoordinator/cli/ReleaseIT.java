@@ -8,6 +8,7 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code release} on a real Redis. */
@@ -71,6 +72,7 @@ final class ReleaseIT extends OneRedis {
     }
 
     @Test
+    @Tag("slow")
     void whatExecRunsIsEnded() throws Exception {
         CompletableFuture<Spoken> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
         var command = site.launcher.next();

@@ -10,9 +10,11 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code runs} and {@code logs} on a real Redis with what nodes leave there. */
+@Tag("slow")
 final class RunsIT extends OneRedis {
     @Test
     void eachRunIsListedOnceTheNewestFirst() throws Exception {

@@ -23,9 +23,11 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code status} on a real Redis with what nodes leave there. */
+@Tag("slow")
 final class StatusIT extends OneRedis {
     private static final String OWNER = "web2:1:0123456789abcdef";
 

@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code trigger} on a real Redis, among nodes that answer as a test says. */
+@Tag("slow")
 final class TriggerIT {
     private final Vertx vertx = Vertx.vertx();
     private final RedisProcess redis = new RedisProcess();

@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two embedded nodes and a plain application in a Hazelcast cluster on loopback. */
+@Tag("slow")
 final class ClusteredEventBusIT {
     private static final String CLUSTER_FILE = "vertx.hazelcast.config";
     private static final String CLUSTER = """

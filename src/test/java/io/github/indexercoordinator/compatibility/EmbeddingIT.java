@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes inside Java applications, with the current classes and those of earlier releases. */
+@Tag("slow")
 final class EmbeddingIT {
     private static final String BUILD_CLASS_PATH =
             "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
@@ -173,7 +174,6 @@ final class EmbeddingIT {
         compile(release, Release.CURRENT_JAR);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void aProgramCompiledAgainstAnEarlierReleaseRuns(Release release) throws Exception {
@@ -185,7 +185,6 @@ final class EmbeddingIT {
                 .contains("lock-won");
     }
 
-    @Tag("slow")
     @Test
     void theExampleProjectRunsOnTheThinArtifactAndSurvivesAKilledNode() throws Exception {
         String thin = "target/indexer-coordinator-" + Version.current() + ".jar";

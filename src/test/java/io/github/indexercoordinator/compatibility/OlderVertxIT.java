@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Applications whose class path replaces some of the Vert.x libraries. */
+@Tag("slow")
 final class OlderVertxIT {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 

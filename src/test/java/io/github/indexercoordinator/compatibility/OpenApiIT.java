@@ -25,10 +25,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The document at {@code /api/openapi.json} describes every route, event and field of a real node. */
+@Tag("slow")
 final class OpenApiIT {
     private static final Pattern ROUTE =
             Pattern.compile("router\\.(get|put|post|delete)\\(\"(?!/dashboard/)([^\"]+)\"");

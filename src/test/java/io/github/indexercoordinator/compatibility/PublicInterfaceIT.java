@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every JSON field, socket reply, metric and variable that was recorded from a release still exists. */
+@Tag("slow")
 final class PublicInterfaceIT {
     private static Set<String> observed = Set.of();
 

@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** Every fault is told with its place. */
+@Tag("slow")
 class ConfigurationFuzzTest {
     @FuzzTest
     void itIsReadOrAllItsFaultsAreTold(byte[] text) throws Exception {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,11 +23,13 @@ class JobDependenciesTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void aLongChainLoads() {
         assertThat(new LoadedConfiguration(folder).of(chain("{}")).indexers()).hasSize(6001);
     }
 
     @Test
+    @Tag("slow")
     void aLongCycleGetsAShortError() {
         assertThat(new LoadedConfiguration(folder).faultsOf(chain("{ after: j0 }")))
                 .singleElement()

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the three cache warmers as docs/reference/events.md shows them, with the addresses of the test's servers. */
+@Tag("slow")
 final class CacheWarmersIT {
     @AutoClose
     private final RedisProcess redis = new RedisProcess();

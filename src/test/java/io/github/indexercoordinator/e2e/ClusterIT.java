@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes on a Redis Cluster of six: the slot that holds their keys moves, and its primary fails, in mid-run. */
+@Tag("slow")
 final class ClusterIT {
     private static final String LOCK = "{indexer}:indexer_lock:price";
     private static final String SETTINGS = """

@@ -10,10 +10,12 @@ import io.github.indexercoordinator.testing.RedisProcess;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens on a fleet with two stores is seen on the dashboard of a node, without anybody touching the page. */
+@Tag("slow")
 final class DashboardStoryIT {
     private final RedisProcess redis = new RedisProcess();
     private final MariadbProcess mariadb = new MariadbProcess();

@@ -10,9 +10,11 @@ import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The address of Redis leads to another server, as ElastiCache, a Kubernetes service or HAProxy do it; old connections are left open. */
+@Tag("slow")
 final class FailoverIT {
     private static final String SETTINGS = """
             lock: { ttl: 10s, heartbeat: 300ms, killGrace: 200ms, minInterval: 0s }

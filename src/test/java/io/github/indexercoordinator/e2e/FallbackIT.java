@@ -24,9 +24,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with Redis and MySQL: what one of the two does not hold, the other does. */
+@Tag("slow")
 final class FallbackIT {
     private static final JsonArray BOTH = new JsonArray().add("redis").add("mysql");
     private static final JsonArray MYSQL = new JsonArray().add("mysql");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** {@code trigger --wait} and the nodes that run, repeat and end what it waits for. */
+@Tag("slow")
 final class FollowedRunIT {
 
     private final RedisProcess redis = new RedisProcess();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a run, and the next trigger, make of a Redis that is maltreated in mid-run. */
+@Tag("slow")
 final class RedisLossIT {
     // Longer than a restart and a reconnection take on a busy machine.
     private static final String PATIENT = Fleet.settings("10s", "price");
@@ -77,7 +78,6 @@ final class RedisLossIT {
     }
 
     @Test
-    @Tag("slow")
     void triggerAfterARestartIsQueuedForOneTtl() throws Exception {
         Node node = fleet.start("web1", PATIENT);
         redis.kill();

@@ -17,9 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes and three independent servers, of which a majority decides. Each node reaches each server over a line of its own. */
+@Tag("slow")
 final class RedlockIT {
     private static final String SETTINGS = """
             redis: { topology: redlock, uris: %s, commandTimeout: 500ms }

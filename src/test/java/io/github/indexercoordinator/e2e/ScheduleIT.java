@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes whose clocks differ have one schedule: each slot is run once, and needs no crontab. */
+@Tag("slow")
 final class ScheduleIT {
     private static final String SETTINGS = """
             lock: { ttl: 30s, heartbeat: 300ms, killGrace: 200ms }

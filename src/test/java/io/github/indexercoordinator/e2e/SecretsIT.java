@@ -22,12 +22,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No form of the product passes a configured secret on. Each secret here contains "hunter". */
+@Tag("slow")
 final class SecretsIT {
     private static final String MASKED = "true: shop is 3600 s behind *** mysql://app:***@db/x --password=***";
 

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three sentinels watch a primary that fails in mid-run: the run survives, work goes on, nothing overlaps, no trigger is lost. */
+@Tag("slow")
 final class SentinelIT {
     // What was freed on a primary that nobody followed any more stays locked at its successor until the ttl is over.
     private static final String SETTINGS = """

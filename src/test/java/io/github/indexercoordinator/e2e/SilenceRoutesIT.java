@@ -15,9 +15,11 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The silence routes of a real node. */
+@Tag("slow")
 final class SilenceRoutesIT {
     private static final String TOKEN = "not-a-secret";
     private static final String PRICE = "/api/silences/price";

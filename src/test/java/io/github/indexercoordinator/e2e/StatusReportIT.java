@@ -29,12 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command, the socket and HTTP give the same status, which includes running jobs that a reload has removed. */
+@Tag("slow")
 final class StatusReportIT {
     private static final String TOKEN = "token-of-the-test";
     private static final String PASSWORD = "hunter2-hunter2";

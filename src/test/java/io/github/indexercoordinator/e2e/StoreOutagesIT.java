@@ -30,12 +30,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with Redis and optional MySQL, while some or all of them cannot use one of the stores. */
 @SuppressWarnings("NullAway.Init") // set before each test
+@Tag("slow")
 final class StoreOutagesIT {
     private static final MariadbProcess MARIADB = new MariadbProcess();
     private static final AtomicInteger DATABASES = new AtomicInteger();

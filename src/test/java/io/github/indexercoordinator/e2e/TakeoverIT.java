@@ -11,9 +11,11 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A run whose node is gone is repeated by one of the others, and no other run is. */
+@Tag("slow")
 final class TakeoverIT {
     private static final int MANY = 20;
     private static final String SETTINGS = Fleet.settings("3s", "price");

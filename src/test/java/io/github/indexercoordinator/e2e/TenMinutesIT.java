@@ -16,9 +16,11 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The README's "Install on a Magento cluster in ten minutes" on three servers, its configuration as it stands there. */
+@Tag("slow")
 final class TenMinutesIT {
     private static final String PRICE = "catalog_product_price";
     private static final String[] SERVERS = {"web1", "web2", "web3"};

@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The process that asked for a command goes away; the command must not outlive its lease. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class CoordinatorLossIT {
     private static final String STUBBORN = "trap '' TERM; while :; do sleep 0.1; done & while :; do sleep 0.1; done";
 

@@ -2,8 +2,10 @@ package io.github.indexercoordinator.lock;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 
 /** Others may write into a store what no ledger is. */
+@Tag("slow")
 class LedgerFuzzTest {
     @FuzzTest
     void whatIsReadIsWrittenAlike(byte[] text) {

@@ -17,12 +17,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A MySQL server that requests a file receives nothing that depends on that file. */
+@Tag("slow")
 final class FileRequestIT {
     /** Protocol 10, version 8.0.0, mysql_native_password, and no CLIENT_DEPRECATE_EOF. */
     private static final String GREETING = "0a" + hex("8.0.0\0") + "01000000" + hex("12345678\0") + "8fa22d02000f0015"

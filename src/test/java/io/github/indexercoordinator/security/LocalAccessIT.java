@@ -20,12 +20,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What triggers, local users and the shop's code can and cannot do on a node's host. */
+@Tag("slow")
 final class LocalAccessIT {
     private static final String STATE = "state/indexer-coordinator";
     private static final String SETTINGS = """

@@ -28,12 +28,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every TLS client trusts the system's CA bundle and verifies the server's name. */
+@Tag("slow")
 final class OutboundTlsIT {
     private static final String HOST = "127.0.0.1";
     private static final String JOB = "indexers: { feed: { command: ['true'] } }\n";

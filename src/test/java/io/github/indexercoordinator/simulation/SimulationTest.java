@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The classes that decide, race, hold and run, through many faults. {@code scripts/simulate} has more, and tells a single schedule. */
+@Tag("slow")
 final class SimulationTest {
     private static final int FIRST_SCHEDULES = 50;
     private static final int SCHEDULES = 2_000;
@@ -30,7 +31,6 @@ final class SimulationTest {
         assertThat(Simulate.found(fleet.name(), 1, FIRST_SCHEDULES).faults()).isEmpty();
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @MethodSource("fleets")
     void nothingHappensThatMustNot(Fleet fleet) {

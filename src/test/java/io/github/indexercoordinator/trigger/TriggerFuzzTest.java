@@ -3,8 +3,10 @@ package io.github.indexercoordinator.trigger;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Anybody may publish triggers. */
+@Tag("slow")
 class TriggerFuzzTest {
     private final TriggerParser parser = new TriggerParser(new KnownJobs(List.of("price", "stock")));
 

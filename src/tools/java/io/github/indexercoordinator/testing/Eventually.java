@@ -41,12 +41,14 @@ public final class Eventually {
 
     private static void poll(String what, Duration limit, Duration interval, Callable<Boolean> condition)
             throws Exception {
-        long end = System.nanoTime() + limit.toNanos();
+        long start = System.nanoTime();
         while (!condition.call()) {
-            if (System.nanoTime() - end > 0) {
+            long waited = System.nanoTime() - start;
+            if (waited > limit.toNanos()) {
                 throw new AssertionError("not within " + limit.toSeconds() + " s: " + what);
             }
-            LockSupport.parkNanos(interval.toNanos());
+            // Polling slows down during a long wait, so that it leaves the CPU to the tests that run beside it.
+            LockSupport.parkNanos(Math.max(interval.toNanos(), Math.min(waited / 20, SLOW_INTERVAL.toNanos())));
         }
     }
 

@@ -5,8 +5,10 @@ import io.github.indexercoordinator.monitor.status.Terminal;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 
 /** Anybody may publish events, and a terminal shows them. */
+@Tag("slow")
 class EventFuzzTest {
     @FuzzTest
     void everyEventIsALine(byte[] message) {

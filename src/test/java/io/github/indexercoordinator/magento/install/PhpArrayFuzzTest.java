@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 
 /** The web server's user can write env.php. */
+@Tag("slow")
 class PhpArrayFuzzTest {
     @FuzzTest
     void itIsReadAsFarAsItIsPlain(byte[] file) {

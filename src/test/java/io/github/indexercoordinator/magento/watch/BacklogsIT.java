@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The changelog of the stand-in's price view, sound and corrupt. */
+@Tag("slow")
 final class BacklogsIT {
     private static final String PRICE = "catalog_product_price";
 

@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ final class ResolutionsTest {
     }
 
     @Test
+    @Tag("slow")
     void failedDeploymentExpires() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         shop.exec("--all").exit(1);

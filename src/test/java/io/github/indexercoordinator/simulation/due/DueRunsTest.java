@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.simulation.Findings;
 import io.github.indexercoordinator.simulation.Simulate;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first histories. {@code scripts/simulate due} runs many more, and {@code --seed=SEED due} prints one. */
+@Tag("slow")
 final class DueRunsTest {
     private static final int HISTORIES = 100;
 

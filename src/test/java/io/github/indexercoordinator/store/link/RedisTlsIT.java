@@ -26,10 +26,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server is trusted by its certificate and its name, and may want to know who asks. */
+@Tag("slow")
 class RedisTlsIT {
     private final Vertx vertx = Vertx.vertx();
     private final int port = Ports.free();

@@ -37,6 +37,7 @@ final class MysqlLockStoreIT {
     }
 
     @Nested
+    @Tag("slow")
     final class Mariadb102 extends MysqlLockStoreContract {
         private static final MariadbProcess SERVER = MariadbProcess.old();
 
