@@ -7,6 +7,10 @@ import io.github.indexercoordinator.cli.client.NodeClient;
 import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.StateFolder;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.HistoryUnavailable;
@@ -15,16 +19,20 @@ import io.github.indexercoordinator.monitor.history.NodeApiHistory;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.store.StoreConnections;
+import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A command's access to the history, from opening the connections to closing them. Used on its event loop. */
@@ -47,14 +55,19 @@ final class HistorySession {
         FleetHistory.Local local = sources(vertx, configuration, host, target, node);
         FleetHistory history = StoreConnections.hasSharedStore(configuration)
                 ? servers.history(local)
-                : FleetHistory.ofOnlyNode(new LedgerHistory(node::locks, configuration.indexers()::keySet), local);
+                : FleetHistory.ofOnlyNode(
+                        new LedgerHistory(jobs -> locks(node, jobs), configuration.indexers()::keySet), local);
         return servers.stores()
                 .connected()
                 .transform(tried -> reader.apply(history))
                 .eventually(servers::close)
                 .recover(cause -> Future.failedFuture(
                         cause instanceof HistoryUnavailable unavailable
-                                ? CommandFailure.after(unavailable.redisOutage(), requireNonNull(cause.getCause()))
+                                ? CommandFailure.after(
+                                        history.hasOtherNodes()
+                                                ? unavailable.redisOutage()
+                                                : "this user's state directory has no runs",
+                                        requireNonNull(cause.getCause()))
                                 : cause));
     }
 
@@ -85,5 +98,32 @@ final class HistorySession {
                                     ? Future.succeededFuture()
                                     : Future.failedFuture(unknown));
         }
+    }
+
+    /** The holders of these jobs' locks, without their ledgers. Empty if the node does not respond. */
+    private static Future<Map<String, LockStatus>> locks(NodeApiHistory node, Collection<String> jobs) {
+        return node.get()
+                .apply("/api/locks")
+                .map(JsonFields::new)
+                .map(answer -> answer.objects("locks").stream()
+                        .filter(lock -> jobs.contains(lock.text("indexer")))
+                        .map(lock -> status(lock, answer.instant("at").orElseThrow()))
+                        .collect(Collectors.toMap(LockStatus::name, status -> status)))
+                .otherwise(Map.of());
+    }
+
+    private static LockStatus status(JsonFields lock, Instant at) {
+        String job = lock.text("indexer");
+        Optional<Holder> holder = Optional.of(lock.text("holderOwner"))
+                .filter(token -> !token.isEmpty())
+                .map(token -> new Holder(
+                        job,
+                        token,
+                        lock.millis("remainingMs"),
+                        MemoryLockStore.NAME,
+                        Optional.empty(),
+                        Optional.empty()));
+        return new LockStatus(
+                job, Ledger.NONE, 1000 * at.toEpochMilli(), Map.of(MemoryLockStore.NAME, holder), Map.of(), Map.of());
     }
 }

@@ -101,7 +101,10 @@ final class OneMachineIT extends InstalledFleetSite {
         fleet.node(1).process().close();
         assertThat(orphaned.awaitExit(76)).contains("the lease is lost");
         assertThat(fleet.command(exec + " feed -- true").awaitExit(69)).contains("cannot reach the local node");
-        assertThat(fleet.command("runs feed").awaitExit(0)).as("from the disk").contains("exec failed: exit code 3");
+        assertThat(fleet.shell("XDG_STATE_HOME=$PWD/state indexer-coordinator runs feed")
+                        .awaitExit(0))
+                .as("from the disk")
+                .contains("exec failed: exit code 3");
         assertThat(fleet.journal()).filteredOn(line -> line.endsWith("ended")).containsExactly("first ended");
     }
 

@@ -6,21 +6,13 @@ import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.indexer.OutputChunk;
 import io.github.indexercoordinator.indexer.OutputPart;
-import io.github.indexercoordinator.lock.Holder;
-import io.github.indexercoordinator.lock.Ledger;
-import io.github.indexercoordinator.lock.LockStatus;
-import io.github.indexercoordinator.monitor.fleet.JsonFields;
-import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * A node's view of the history, read through its HTTP API.
@@ -38,32 +30,6 @@ public record NodeApiHistory(Function<String, Future<JsonObject>> get) implement
                 .map(answer -> page(query, answer))
                 // Earlier releases lack this route.
                 .recover(cause -> cause instanceof MissingOutput ? list(query) : Future.failedFuture(cause));
-    }
-
-    /** The holders of these jobs' locks, without their ledgers. Empty if the node does not respond. */
-    public Future<Map<String, LockStatus>> locks(Collection<String> jobs) {
-        return get.apply("/api/locks")
-                .map(JsonFields::new)
-                .map(answer -> answer.objects("locks").stream()
-                        .filter(lock -> jobs.contains(lock.text("indexer")))
-                        .map(lock -> status(lock, answer.instant("at").orElseThrow()))
-                        .collect(Collectors.toMap(LockStatus::name, status -> status)))
-                .otherwise(Map.of());
-    }
-
-    private static LockStatus status(JsonFields lock, Instant at) {
-        String job = lock.text("indexer");
-        Optional<Holder> holder = Optional.of(lock.text("holderOwner"))
-                .filter(token -> !token.isEmpty())
-                .map(token -> new Holder(
-                        job,
-                        token,
-                        lock.millis("remainingMs"),
-                        MemoryLockStore.NAME,
-                        Optional.empty(),
-                        Optional.empty()));
-        return new LockStatus(
-                job, Ledger.NONE, 1000 * at.toEpochMilli(), Map.of(MemoryLockStore.NAME, holder), Map.of(), Map.of());
     }
 
     private Future<Page> list(Query query) {

@@ -77,7 +77,10 @@ class CancelRoutesTest {
         assertThat(job("next").getMap()).containsEntry("cancelledBy", null);
 
         assertThat(cancel())
-                .isEqualTo(nothingCancelled().put("stoppedOn", "web2").put("droppedTrigger", true));
+                .isEqualTo(nothingCancelled()
+                        .put("stoppedOn", "web2")
+                        .put("droppedTrigger", true)
+                        .put("message", "stock: stopping the run on web2, and dropped the pending run"));
 
         assertThat(node.locks.owner("stock")).isEqualTo("revoked:" + WEB2);
         assertThat(node.events)
@@ -93,7 +96,9 @@ class CancelRoutesTest {
     @Test
     void repeatedCancellationChangesNothing() throws IOException {
         startRun();
-        assertThat(cancel()).isEqualTo(nothingCancelled().put("stoppedOn", "web2"));
+        assertThat(cancel())
+                .isEqualTo(
+                        nothingCancelled().put("stoppedOn", "web2").put("message", "stock: stopping the run on web2"));
 
         assertThat(cancel()).isEqualTo(nothingCancelled());
         assertThat(node.locks.owner("stock")).isEqualTo("revoked:" + WEB2);
@@ -105,7 +110,10 @@ class CancelRoutesTest {
         node.locks.remembers("stock", new JsonObject(FAILED_WITH_RETRY));
         assertThat(job("none").getBoolean("retryPending")).isTrue();
 
-        assertThat(cancel()).isEqualTo(nothingCancelled().put("droppedRetry", true));
+        assertThat(cancel())
+                .isEqualTo(nothingCancelled()
+                        .put("droppedRetry", true)
+                        .put("message", "stock: dropped the pending retry"));
         assertThat(job("none").getBoolean("retryPending")).isFalse();
     }
 
@@ -114,7 +122,10 @@ class CancelRoutesTest {
     void externalProgramOrDeploymentKeepsItsLock(String owner) throws IOException {
         node.locks.held("stock", owner, LEASE);
 
-        assertThat(cancel()).isEqualTo(nothingCancelled().put("stillHeld", true));
+        JsonObject result = cancel();
+        String message = result.getString("message");
+        assertThat(message).startsWith("stock: nothing to cancel; ").endsWith("release stock --force");
+        assertThat(result).isEqualTo(nothingCancelled().put("stillHeld", true).put("message", message));
         assertThat(node.locks.owner("stock")).isEqualTo(owner);
     }
 
@@ -144,6 +155,7 @@ class CancelRoutesTest {
 
     private static JsonObject nothingCancelled() {
         return JsonObject.of("indexer", "stock", "droppedTrigger", false, "droppedRetry", false, "stillHeld", false)
-                .putNull("stoppedOn");
+                .putNull("stoppedOn")
+                .put("message", "stock: nothing to cancel");
     }
 }
