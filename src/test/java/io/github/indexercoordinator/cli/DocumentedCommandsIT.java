@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.MarkdownPage;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +114,14 @@ final class DocumentedCommandsIT {
         shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
         shell.environment()
                 .put("COORDINATOR_CONFIG", site.folder().resolve("web1.yaml").toString());
+        shell.environment().put("XDG_CACHE_HOME", "/dev/null");
+        // The launcher splits JAVA_OPTS at spaces, which the path of the clone may contain.
+        shell.environment()
+                .put(
+                        "JAVA_OPTS",
+                        ClassArchive.options().stream()
+                                .filter(option -> !option.contains(" "))
+                                .collect(Collectors.joining(" ")));
         Process typed = shell.start();
         if (!typed.waitFor(60, TimeUnit.SECONDS)) {
             typed.destroyForcibly().onExit().join();

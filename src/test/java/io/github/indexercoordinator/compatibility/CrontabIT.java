@@ -3,6 +3,7 @@ package io.github.indexercoordinator.compatibility;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
@@ -162,7 +163,7 @@ final class CrontabIT {
         Files.writeString(
                 Files.createDirectories(home.resolve("conf")).resolve("coordinator.yaml"),
                 settings(server, redis.port(), cases) + "http: { port: " + Ports.free() + " }\n");
-        Files.copy(Release.CURRENT_JAR, home.resolve("indexer-coordinator.jar"));
+        ClassArchive.installJar(home, home);
         Files.copy(Path.of("scripts/indexer-coordinator"), home.resolve("indexer-coordinator"));
         // Keeps the launcher from building its class archive in the background, which would outlive the test.
         Files.createFile(home.resolve(".cache"));

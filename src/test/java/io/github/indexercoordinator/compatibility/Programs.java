@@ -22,8 +22,8 @@ final class Programs {
                 "-XX:TieredStopAtLevel=1",
                 "-Dio.netty.jfr.enabled=false",
                 "-Xmx128m"));
-        if (List.of(arguments).contains(ClassArchive.JAR.toString())) {
-            command.addAll(ClassArchive.options());
+        if (arguments[0].equals("-jar")) {
+            command.addAll(ClassArchive.options(Path.of(arguments[1])));
         }
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);

@@ -11,6 +11,7 @@ import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.Traces;
@@ -92,7 +93,7 @@ final class InstalledFleet {
         Files.writeString(file("job.sh"), JOB);
         Files.writeString(file("deploy.sh"), DEPLOY);
         Files.createFile(file("journal"));
-        Files.copy(Path.of("target", "indexer-coordinator.jar"), file("indexer-coordinator.jar"));
+        ClassArchive.installJar(folder, folder);
         Files.copy(Path.of("scripts", "indexer-coordinator"), file("indexer-coordinator"), COPY_ATTRIBUTES);
         Files.createSymbolicLink(Files.createDirectory(file("conf")).resolve("coordinator.yaml"), file("web1.yaml"));
     }

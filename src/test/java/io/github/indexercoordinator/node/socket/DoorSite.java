@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.socket;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -79,7 +80,7 @@ abstract class DoorSite {
 
     /** The script as it is installed, beside the jar and the configuration of {@code web1}. */
     Path install() throws IOException {
-        Files.copy(Path.of("target", "indexer-coordinator.jar"), folder.resolve("indexer-coordinator.jar"));
+        ClassArchive.installJar(folder, folder);
         Files.createDirectory(folder.resolve("conf"));
         Files.copy(folder.resolve("web1.yaml"), folder.resolve("conf/coordinator.yaml"));
         return Files.copy(Path.of("scripts", "indexer-coordinator"), folder.resolve("indexer-coordinator"));

@@ -105,6 +105,8 @@ final class ExecDifferentialIT extends DoorSite {
     @Test
     void launcherLeavesNoChildProcessInsideARun() throws Exception {
         configure(List.of(new Generated("job0", List.of("true"), "")));
+        // With an archive beside the jar, the launcher would have none to build.
+        Files.deleteIfExists(folder.resolve("indexer-coordinator.jsa"));
         Observed nested =
                 run("./indexer-coordinator exec job0 -- env XDG_CACHE_HOME=\"$PWD/my tmp\" ./indexer-coordinator -V");
         assertThat(nested.output()).startsWith("indexer-coordinator ").hasLineCount(1);

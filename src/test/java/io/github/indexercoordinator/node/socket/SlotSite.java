@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
+import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,10 +65,9 @@ final class SlotSite implements AutoCloseable {
         });
         monitor.start();
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path jar = Files.copy(Path.of("target", "indexer-coordinator.jar"), folder.resolve("shared.jar"));
         for (String server : List.of("web1", "web2")) {
             Files.createDirectories(configuration(server).getParent());
-            Files.createLink(folder.resolve(server).resolve("indexer-coordinator.jar"), jar);
+            ClassArchive.installJar(folder.resolve(server), folder);
             Files.copy(
                     Path.of("scripts", "indexer-coordinator"),
                     folder.resolve(server).resolve("launcher"));
