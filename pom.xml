@@ -741,8 +741,8 @@
       </activation>
       <properties>
         <excluded.tests />
-        <!-- The slow tests wait even more. -->
-        <test.forks>5</test.forks>
+        <!-- With more JVMs, two cores miss the timeouts of the stores. -->
+        <test.forks>4</test.forks>
       </properties>
       <build>
         <plugins>
@@ -820,6 +820,25 @@
               <argLine>${surefire.argLine}</argLine>
               <forkCount>1</forkCount>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludedGroups>jazzer</excludedGroups>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Jazzer instruments the classes of its JVM, which would slow the other tests down. -->
+                <id>fuzz</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <argLine>${surefire.argLine} -XX:TieredStopAtLevel=1</argLine>
+                  <excludedGroups>!jazzer</excludedGroups>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

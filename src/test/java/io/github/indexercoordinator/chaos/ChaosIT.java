@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The short form of {@code scripts/chaos}: other faults each time, the seed is printed. */
 @Tag("slow")
 @Tag("quiet")
+@Tag("chaos")
 class ChaosIT {
     private static final Duration SHORT = Duration.ofSeconds(40);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of a run, and of triggers, while its node waits for it before it stops. */
+@Tag("slow")
 final class StopIT {
     private final RedisProcess redis = new RedisProcess();
     private Fleet fleet = new Fleet(redis);
@@ -189,7 +190,6 @@ final class StopIT {
     }
 
     @Test
-    @Tag("slow")
     void stopThatCannotReleaseALockExplainsItsExitCode(@TempDir Path folder) throws Exception {
         NodeProcess node = NodeProcess.start("web1", folder, """
                 redis: { uris: '%s' }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The README's "Install on a Magento cluster in ten minutes" on three servers, its configuration as it stands there. */
 @Tag("slow")
+@Tag("quiet") // The README's file keeps the default timeout of one second, which a starved command misses.
 final class TenMinutesIT {
     private static final String PRICE = "catalog_product_price";
     private static final String[] SERVERS = {"web1", "web2", "web3"};

@@ -46,6 +46,7 @@ final class DoorIT extends DoorSite {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "shell"})
+    @Tag("quiet") // It expects no warning, and Vert.x warns when a starved node loads its classes.
     void aRestartOfTheNodeFreesNothing(String language) throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program(language);
