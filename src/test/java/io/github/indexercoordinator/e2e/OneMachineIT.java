@@ -99,7 +99,9 @@ final class OneMachineIT extends InstalledFleetSite {
 
         Call orphaned = startExec(exec, "orphaned");
         fleet.node(1).process().close();
-        assertThat(orphaned.awaitExit(76)).contains("the lease is lost");
+        assertThat(orphaned.awaitExit(76))
+                .as("it does not first try to resume, because a restarted node would grant the lock again")
+                .startsWith("feed: the lease is lost");
         assertThat(fleet.command(exec + " feed -- true").awaitExit(69)).contains("cannot reach the local node");
         assertThat(fleet.shell("XDG_STATE_HOME=$PWD/state indexer-coordinator runs feed")
                         .awaitExit(0))

@@ -33,6 +33,7 @@ final class ExecCall implements Exec.Workload {
     private final LockTarget target;
     private final ExecMessages messages;
     private final boolean resumes;
+    private final boolean locksInMemory;
     private final CommandLauncher guards;
     private final RunPings pings;
     private final EventPublisher history;
@@ -46,12 +47,14 @@ final class ExecCall implements Exec.Workload {
      * One that has not asked yet.
      *
      * @param resumes whether the command works already, under the locks of an earlier node
+     * @param locksInMemory whether the client must stop its command as soon as this node is gone
      * @param lines takes each line for that process, without its end
      */
     ExecCall(
             LockTarget target,
             ExecMessages messages,
             boolean resumes,
+            boolean locksInMemory,
             CommandLauncher guards,
             RunPings pings,
             EventPublisher history,
@@ -60,6 +63,7 @@ final class ExecCall implements Exec.Workload {
         this.target = target;
         this.messages = messages;
         this.resumes = resumes;
+        this.locksInMemory = locksInMemory;
         this.guards = guards;
         this.pings = pings;
         this.history = history;
@@ -98,7 +102,7 @@ final class ExecCall implements Exec.Workload {
         if (!resumes) {
             // If it hears nothing for so long, there is time yet to go on without us.
             long patience = first.killBy().minus(clock.now()).dividedBy(2).toSeconds() + 1;
-            lines.accept("guard " + patience + "\0"
+            lines.accept("guard " + patience + "\0" + (locksInMemory ? "INDEXER_LOCKS_IN_MEMORY=1\0" : "")
                     + String.join("\0", guards.recipe(target.command(run, List.of())))
                             .replace('\n', '\r'));
         }

@@ -103,7 +103,7 @@ final class SocketLocks {
 
     /** One try of {@code exec --slot}. If it is granted, this holds the locks until the client's command has exited. */
     ExecCall slot(String job, SlotCall call, Consumer<String> lines) {
-        if (!StoreConnections.hasSharedStore(configuration.current())) {
+        if (locksAreInMemory()) {
             // Every server would win the slot.
             throw new IllegalArgumentException(ExecMessages.needsSharedStore("--slot"));
         }
@@ -130,7 +130,15 @@ final class SocketLocks {
 
     private ExecCall start(Exec.Order order, List<String> names, Optional<String> resumed, Consumer<String> lines) {
         ExecCall call = new ExecCall(
-                order.target(), new ExecMessages(names), order.resumes(), guards, pings, history, host.clock(), lines);
+                order.target(),
+                new ExecMessages(names),
+                order.resumes(),
+                locksAreInMemory(),
+                guards,
+                pings,
+                history,
+                host.clock(),
+                lines);
         Exec exec = create(order, () -> resumed.orElseGet(this::newToken), call);
         track(exec, call.take(exec));
         return call;
@@ -156,6 +164,10 @@ final class SocketLocks {
     private void track(Exec exec, Future<Exec.Result> result) {
         active.add(exec);
         result.onComplete(over -> active.remove(exec));
+    }
+
+    private boolean locksAreInMemory() {
+        return !StoreConnections.hasSharedStore(configuration.current());
     }
 
     private String newToken() {
