@@ -100,7 +100,7 @@ final class HistorySession {
         }
     }
 
-    /** The holders of these jobs' locks, without their ledgers. Empty if the node does not respond. */
+    /** The holder and the fence of each job's lock. Empty if the node does not respond. */
     private static Future<Map<String, LockStatus>> locks(NodeApiHistory node, Collection<String> jobs) {
         return node.get()
                 .apply("/api/locks")
@@ -123,7 +123,13 @@ final class HistorySession {
                         MemoryLockStore.NAME,
                         Optional.empty(),
                         Optional.empty()));
+        // The fence shows whether the job has run since the node started.
         return new LockStatus(
-                job, Ledger.NONE, 1000 * at.toEpochMilli(), Map.of(MemoryLockStore.NAME, holder), Map.of(), Map.of());
+                job,
+                Ledger.ofFence(lock.number("fence")),
+                1000 * at.toEpochMilli(),
+                Map.of(MemoryLockStore.NAME, holder),
+                Map.of(),
+                Map.of());
     }
 }

@@ -119,7 +119,7 @@ public final class Exec implements Lease.Listener {
         /** Starts the work, or attaches to it if the order resumes a run. */
         GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException;
 
-        /** Reports the start or the end of the run. Only a lock store publishes these events. */
+        /** Reports the run's {@code lock-won} or {@code released} event, whether or not a lock store publishes it. */
         default void happened(CoordinatorEvent event) {}
 
         /** Reports who has the locks, each time that they are refused and the wait continues. */

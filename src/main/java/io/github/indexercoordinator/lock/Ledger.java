@@ -70,6 +70,11 @@ public record Ledger(
                 : Optional.empty();
     }
 
+    /** A ledger of which only the last fencing token is known. */
+    public static Ledger ofFence(long fence) {
+        return new Ledger(new LastRun(fence, "", 0, RunInfo.NONE), 0, 0, Request.NONE, Pause.NONE, Map.of(), Map.of());
+    }
+
     /** The largest fencing token that has been issued. */
     public long fence() {
         return last.fence();

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -42,7 +43,7 @@ public record SocketExec(
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     /** No other variable is accepted from the node. */
     private static final Pattern RUN_VARIABLE =
-            Pattern.compile("\0(INDEXER_(?:ID|FENCE|ATTEMPT|LOCK_KEY|LOCK_OWNER|TRIGGER_ID))=([\\w.:/@{}-]*)(?=\0)");
+            Pattern.compile("\0(INDEXER_(?:ID|FENCE|ATTEMPT|LOCK_OWNER|TRIGGER_ID))=([\\w.:/@{}-]*)(?=\0)");
 
     /**
      * Blocks until the command has ended, and returns the exit code.
@@ -78,7 +79,9 @@ public record SocketExec(
         Map<String, String> variables = RUN_VARIABLE
                 .matcher(grant.text())
                 .results()
-                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2)));
+                .collect(Collectors.toMap(
+                        found -> found.group(1), found -> found.group(2), (first, second) -> first, HashMap::new));
+        variables.put("INDEXER_LOCK_KEY", target.lockKey());
         String owner = variables.getOrDefault("INDEXER_LOCK_OWNER", "");
         if (!deadlines.verb().equals("until") || OwnerToken.node(owner).isEmpty()) {
             node.send("empty 0 ended"); // Nothing was started, so a late grant can be released at once.
@@ -114,7 +117,12 @@ public record SocketExec(
         boolean stored = awaitRelease(node);
         if (!leaseHeld || !ending.byItself()) {
             throw new CommandFailure(
-                    ExitCode.LOCK_LOST, messages().about("the lease is lost; the command was stopped"));
+                    ExitCode.LOCK_LOST,
+                    messages()
+                            .about(
+                                    leaseHeld
+                                            ? "the command was stopped, because the lease expired or the guard process was terminated"
+                                            : "the lease is lost; the command was stopped"));
         }
         if (!stored) {
             alarms.accept(messages().resultNotStored());

@@ -139,7 +139,9 @@ public final class FleetHistory implements History {
             if (recent.succeeded()) {
                 Outage outage = new Outage(reason, List.of(local.contents()));
                 return addFromDisk(query, recent.result())
-                        .map(page -> onlyNode ? page.asComplete() : page.withOutage(outage));
+                        .compose(page -> onlyNode
+                                ? completeUnlessDiskFails(query, page)
+                                : Future.succeededFuture(page.withOutage(outage)));
             }
             Outage outage = new Outage(
                     (onlyNode ? "" : reason + "; ") + recent.cause().getMessage(),
@@ -150,6 +152,15 @@ public final class FleetHistory implements History {
                     .map(page -> page.withOutage(outage))
                     .recover(unreadable -> Future.failedFuture(new HistoryUnavailable(reason, recent.cause())));
         });
+    }
+
+    private Future<Page> completeUnlessDiskFails(Query query, Page page) {
+        return local.disk()
+                .map(disk -> disk.read(query.withLimit(1)))
+                .orElseGet(() -> Future.succeededFuture(page))
+                .map(readable -> page.asComplete())
+                .otherwise(cause -> page.withOutage(
+                        new Outage("cannot read the stored runs: " + cause.getMessage(), List.of(local.contents()))));
     }
 
     /**

@@ -194,4 +194,15 @@ final class FleetHistoryTest {
             }
         };
     }
+
+    @Test
+    void theOnlyNodesHistoryIsIncompleteIfItsDiskFails() {
+        History node = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.empty()));
+        FleetHistory history = FleetHistory.ofOnlyNode(
+                LedgerHistory.NONE, new FleetHistory.Local(Optional.empty(), node, "recent events", Optional.of(DOWN)));
+
+        History.Page page = history.read(History.Query.ofRun("feed", "run")).result();
+
+        assertThat(page.outage().orElseThrow().warning()).startsWith("cannot read the stored runs");
+    }
 }
