@@ -143,7 +143,8 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             NodeClient client = loop.await(
                     () -> Future.succeededFuture(new NodeClient(loop.vertx(), target, configuration.fleet())));
             RemoteStatus remote = new RemoteStatus(configuration, client::find);
-            String why = own.flatMap(StatusReport::partial).orElse(RemoteStatus.NO_STORES);
+            String why =
+                    own.flatMap(StatusReport::partial).orElse(RemoteStatus.NO_STORES + ", so the node must be running");
             StatusReport report;
             try {
                 report = loop.await(() ->

@@ -21,6 +21,7 @@ import io.github.indexercoordinator.monitor.notify.PingVerticle;
 import io.github.indexercoordinator.monitor.poll.FleetMonitor;
 import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.RedisConnections;
+import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.redis.RedisPublisher;
 import io.github.indexercoordinator.store.redis.RereadNotice;
@@ -93,6 +94,14 @@ final class EventRouter implements EventPublisher {
         all.add(subscribers.pings());
         all.add(subscribers.failedRuns());
         all.add(subscribers.monitor());
+        if (!StoreConnections.hasSharedStore(live.current())) {
+            // No Redis delivers it, so a cancelled run would continue until its next heartbeat.
+            all.add((event, publishedByStore) -> {
+                if (event instanceof CoordinatorEvent.LockRevoked) {
+                    IndexerVerticle.heard(vertx.eventBus(), event.indexer().orElseThrow(), json.write(event));
+                }
+            });
+        }
         Configuration.HistorySettings retention = live.current().history();
         for (RedisLink link : redis.all()) {
             RedisPublisher publisher = new RedisPublisher(

@@ -20,7 +20,7 @@ final class OneMachineIT extends InstalledFleetSite {
     @BeforeEach
     void startNode() throws Exception {
         fleet.define("feed", "command: 'echo exported; exec sh job.sh', group: shop");
-        fleet.define("other", "");
+        fleet.define("other", "ttl: 10m, heartbeat: 2m");
         fleet.start("redis: { topology: none }\n", 1);
     }
 
@@ -71,6 +71,17 @@ final class OneMachineIT extends InstalledFleetSite {
                 () -> fleet.operate("runs", "--failed").contains("lost"));
         assertThat(fleet.operate("logs", "feed")).startsWith("exported\n");
         assertThat(fleet.operate("resume", "other")).isEqualTo("other: was not paused\n");
+    }
+
+    @Test
+    void cancelDoesNotWaitForAHeartbeat() throws Exception {
+        Files.createFile(fleet.file("other.hold"));
+        fleet.operate("trigger", "other");
+        fleet.awaitJournal("other");
+
+        assertThat(fleet.operate("cancel", "other")).contains("stopping the run");
+
+        pollSlowly("the lock is free", () -> !fleet.lock("other").getBoolean("held"));
     }
 
     /** With {@code -c}, the launcher starts a JVM instead of its socket client. */

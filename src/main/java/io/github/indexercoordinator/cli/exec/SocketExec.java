@@ -69,7 +69,8 @@ public record SocketExec(
             throw new CommandFailure(
                     ExitCode.UNAVAILABLE,
                     "cannot reach the local node at " + socket + " (" + e.getMessage()
-                            + "); with redis.topology: none, exec needs a running node and access to its socket");
+                            + "); with redis.topology: none, exec needs access to the socket of a running node,"
+                            + " which opens it only when it starts");
         }
     }
 
@@ -122,7 +123,7 @@ public record SocketExec(
                             .about(
                                     leaseHeld
                                             ? "the command was stopped, because the lease expired or the guard process was terminated"
-                                            : "the lease is lost; the command was stopped"));
+                                            : "the lease is lost, because the node has stopped or revoked it; the command was stopped"));
         }
         if (!stored) {
             alarms.accept(messages().resultNotStored());

@@ -142,7 +142,10 @@ public final class TriggerSession {
 
     private Future<Void> send() {
         if (configuration.redis().topology() == Topology.NONE) {
-            return askNode(FleetHistory.NO_REDIS);
+            return askNode(
+                    StoreConnections.hasSharedStore(configuration)
+                            ? FleetHistory.NO_REDIS
+                            : "it needs a running node that has this job");
         }
         return transport
                 .subscribe(this::onEvent)
