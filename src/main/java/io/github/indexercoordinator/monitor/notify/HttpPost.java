@@ -63,10 +63,11 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
                 .map(direct -> proxies.select(direct.isSsl(), direct.getHost(), direct.getPort())
                         .map(direct::setProxyOptions)
                         .orElse(direct))
-                .compose(client::request)
-                .compose(request -> request.send(body.toBuffer())
-                        .compose(response -> startOfBody(response)
-                                .compose(reply -> judge(response, excerpt(reply, url, options, headers)))))
+                // Only the client's own future calls back on its thread. Elsewhere, a short reply could end unread.
+                .compose(routed -> client.request(routed)
+                        .compose(request -> request.send(body.toBuffer())
+                                .compose(response -> startOfBody(response)
+                                        .compose(reply -> judge(response, excerpt(reply, url, options, headers))))))
                 .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .recover(cause -> Future.failedFuture(nameProxy(cause, options)))
                 .eventually(client::close);
