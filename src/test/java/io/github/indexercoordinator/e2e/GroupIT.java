@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Indexers of a group never run at the same time; a trigger that finds only its group busy waits for its turn. */
+@Tag("slow")
 final class GroupIT {
     private static final int MANY_NODES = 50;
     private static final List<String> INDEXERS =

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A subscriber of {@code /api/events} resumes on any node, and is told when it has missed events. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class EventResumeIT {
     /** Rotates through the streams, so that many of their events share a millisecond. */
     private static final String APPEND = """
@@ -69,7 +70,6 @@ final class EventResumeIT {
     }
 
     @Test
-    @Tag("slow")
     void replayWorksOnACluster() throws Exception {
         try (RedisCluster cluster = new RedisCluster(Duration.ofSeconds(15))) {
             cluster.start();
@@ -78,7 +78,6 @@ final class EventResumeIT {
     }
 
     @Test
-    @Tag("slow")
     void replayWorksWithSentinel() throws Exception {
         try (RedisGroup group = new RedisGroup()) {
             group.start();
@@ -88,7 +87,6 @@ final class EventResumeIT {
     }
 
     @Test
-    @Tag("slow")
     void replayWorksWithRedlock() throws Exception {
         try (RedisProcess first = new RedisProcess().start();
                 RedisProcess second = new RedisProcess().start();
