@@ -246,48 +246,28 @@ public final class Lease {
 
     private void refused(StoreLease part, View reply) {
         Copy copy = Copy.of(reply.ledgerText());
-        List<LockStore.Lock> others = reply.locks().stream()
-                .filter(lock -> lock.heldByOther(grant.run().ownerToken()))
-                .toList();
-        boolean gone = reply.locks().stream().anyMatch(lock -> lock.owner().isEmpty());
-        boolean superseded =
-                copy.newerFormat() || copy.ledger().fence() > grant.run().fence();
         noteRefusal(part, copy.ledger(), reply);
-        boolean revoked = part.revoked || isRevokedIn(copy.ledger());
-        if (revoked
-                && !lost
-                && listener.keepsRevokedLocks()
-                && (hasAllLocks(part, reply) || merelyExpired(part, copy))) {
+        RefusedRenewal refusal =
+                new RefusedRenewal(grant.run(), reply.locks(), copy, holds(part), survivesWithout(part));
+        List<LockStore.Lock> others = refusal.locksOfOthers();
+        if (!lost && listener.keepsRevokedLocks() && refusal.allowsKeepingRevokedLocks()) {
             learn(part, copy);
-            renewIn(part, others.isEmpty() || hasAllLocks(part, reply) ? jitter() : RETRY);
+            renewIn(part, others.isEmpty() || refusal.hasAllLocks() ? jitter() : RETRY);
             listener.revoked();
             return;
         }
         Optional<String> secondHolder = part.otherOwners.liveOwner(others, reply.clockMicros(), clock.now());
         secondHolder.ifPresent(owner -> remember(Overlap.record(known, grant.run(), owner, reply.clockMicros())));
-
-        boolean displaced = !others.isEmpty() || (gone && superseded);
-        // A later run in a store that held our locks means that they were revoked or lost, and then granted again.
-        boolean replaced = displaced && superseded && holds(part);
-        if (revoked) {
-            loseNow(Loss.REVOKED);
-        } else if (secondHolder.isPresent() || replaced || (displaced && !survivesWithout(part))) {
-            loseNow(lossReason(others, copy.ledger()));
-        } else {
-            learn(part, copy);
-            if (displaced) {
-                stopRelyingOn(part);
-            }
-            renewIn(part, others.isEmpty() ? jitter() : RETRY);
+        Optional<Loss> loss = refusal.loss(secondHolder.isPresent());
+        if (loss.isPresent()) {
+            lose(clock.now().compareTo(validUntil()) >= 0 ? Loss.EXPIRED : loss.get());
+            return;
         }
-    }
-
-    /** Whether revoked locks ran out during this store's outage, while the others kept every later run out. */
-    private boolean merelyExpired(StoreLease part, Copy stored) {
-        return !holds(part)
-                && survivesWithout(part)
-                && !stored.newerFormat()
-                && stored.ledger().fence() <= grant.run().fence() + 1;
+        learn(part, copy);
+        if (refusal.isDisplaced()) {
+            stopRelyingOn(part);
+        }
+        renewIn(part, others.isEmpty() ? jitter() : RETRY);
     }
 
     private Duration jitter() {
@@ -310,12 +290,6 @@ public final class Lease {
             scheduleDeadline();
             listener.renewed(validUntil());
         }
-    }
-
-    /** A store that missed the revocation still has our locks, but receives the ledger that records it. */
-    private boolean isRevokedIn(Ledger stored) {
-        return stored.last().ownerToken().isEmpty()
-                && stored.fence() == grant.run().fence() + 1;
     }
 
     /** Compares this run with a store's last run, before a write replaces one of the two. */
@@ -348,17 +322,6 @@ public final class Lease {
 
     private String revokedToken() {
         return OwnerToken.REVOKED + grant.run().ownerToken();
-    }
-
-    private static Loss lossReason(List<LockStore.Lock> others, Ledger stored) {
-        if (!others.isEmpty()) {
-            return Loss.TAKEN;
-        }
-        return stored.last().ownerToken().isEmpty() ? Loss.REVOKED : Loss.MISSING;
-    }
-
-    private void loseNow(Loss reason) {
-        lose(clock.now().compareTo(validUntil()) >= 0 ? Loss.EXPIRED : reason);
     }
 
     private void learn(StoreLease part, Copy stored) {
