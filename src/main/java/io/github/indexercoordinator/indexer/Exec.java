@@ -11,26 +11,21 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
+import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
-import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerMemory;
-import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.LockTerms;
-import io.github.indexercoordinator.lock.LockWaiter;
-import io.github.indexercoordinator.lock.Race;
-import io.github.indexercoordinator.lock.RaceOutcome;
 import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.lock.SlotRun;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -38,16 +33,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Waits for locks on behalf of {@code exec} or a socket client, and then runs the caller's work as {@link LeasedWork}.
- * It does not count as a run of the job: triggers that arrive meanwhile stay pending. Single use, on the host's context.
+ * Runs the work of {@code exec} or of a socket client under locks. {@link ExecAcquisition} waits for them, and {@link
+ * Execution} runs the work and releases them. Triggers that arrive meanwhile stay pending, because this is not a run of
+ * the job's own command. Single use, on the host's context.
  */
-public final class Exec implements Lease.Listener {
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    // The lock stays idle until the request that is next in line notices the release, so that request polls faster.
-    private static final Duration MIN_FAST_POLL = Duration.ofMillis(2);
-    private static final Duration MAX_FAST_POLL = Duration.ofMillis(200);
+public final class Exec {
+    private static final Logger LOG = LoggerFactory.getLogger(Exec.class);
 
     private final Order order;
     private final WorkHost host;
@@ -56,19 +51,9 @@ public final class Exec implements Lease.Listener {
     private final Workload workload;
     private final RunEvents events;
     private final LockTerms lockTerms;
-    private final LockWaiter waiter;
-    private final Race race;
-    private final Optional<DeploymentReservation> reservation;
-    private final Promise<Result> result = Promise.promise();
-    private @Nullable LeasedWork work;
-    private boolean slotRun;
-    private boolean leaseLost;
-    private boolean cancelled;
-    private boolean racing;
-    private Duration deadline = Duration.ZERO;
-    private Duration lastResponse = Duration.ZERO;
-    private Duration refreshReservationAt = Duration.ZERO;
-    private Duration fastPoll = MIN_FAST_POLL;
+    private final ExecAcquisition acquisition;
+
+    private @Nullable Execution execution;
 
     /**
      * A request for locks.
@@ -197,262 +182,167 @@ public final class Exec implements Lease.Listener {
                 /* waitsForExternalLocks= */ true,
                 /* requiredStore= */ Optional.empty(),
                 events);
-        waiter = new LockWaiter(host.stores(), terms.ttl());
-        Race.Rule rule = (ledger, triggers, observed, token) -> decide(ledger, observed, token);
-        race = new Race(lockTerms, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
-        reservation = order.info().kind() == RunKind.DEPLOYMENT
-                ? Optional.of(new DeploymentReservation(host, tokens.get(), terms.ttl()))
-                : Optional.empty();
-    }
-
-    private Decision.Answer decide(Ledger ledger, LockObservation locks, String token) {
-        RunInfo info = order.info().withStart(locks.clockMicros() / 1000);
-        if (order.slot().isPresent()) {
-            SlotCall call = order.slot().get().call();
-            return order.resumes() ? call.resume(ledger, locks, token) : call.decide(ledger, locks, info, token);
-        }
-        return order.resumes() ? Decision.resume(ledger, locks, token) : waiter.decide(ledger, locks, info, token);
+        acquisition = new ExecAcquisition(order, lockTerms, host, memory, tokens, workload::waiting);
     }
 
     /**
      * Waits for the locks, runs the work and releases them. Fails with {@link CommandStartException} if the work could
-     * not be started. After any other failure the work may still be running, and the locks are left to expire.
+     * not be started, and with {@link UnprovenEndException} if it may still be running.
      */
     public Future<Result> run() {
-        lastResponse = host.clock().now();
-        deadline = lastResponse.plus(order.patience());
-        acquire();
-        return result.future().eventually(this::endReservation);
+        return acquisition
+                .start()
+                .compose(grant ->
+                        grant.map(this::execute).orElseGet(() -> Future.succeededFuture(acquisition.refusal())))
+                .recover(cause -> fail(cause).transform(handled -> Future.failedFuture(cause)))
+                .eventually(acquisition::endReservation);
     }
 
-    private Future<Void> endReservation() {
-        return reservation.map(DeploymentReservation::stop).orElseGet(Future::succeededFuture);
+    private Future<Result> execute(Grant grant) {
+        Execution granted = new Execution(grant);
+        execution = granted;
+        granted.begin();
+        var unused = acquisition.endReservation();
+        return acquisition.isCancelled() ? granted.releaseUnused() : granted.runWork();
+    }
+
+    /** The one failure path: for work that cannot start, an unconfirmed exit, and an exception in any step. */
+    private Future<Void> fail(Throwable cause) {
+        if (execution != null) {
+            return execution.work.abort(cause, execution::releaseFailed);
+        }
+        LOG.atError()
+                .addKeyValue("indexer", order.target().primary())
+                .setCause(cause)
+                .log("internal error while waiting for the locks; please report it");
+        return acquisition.freePartialLocks();
     }
 
     /** Stops waiting for the locks. Does nothing once they are granted. */
     public void cancel() {
-        if (work == null && !cancelled && !result.future().isComplete()) {
-            cancelled = true;
-            if (!racing) {
-                giveUp(new Result.GivenUp());
-            }
-        }
+        acquisition.cancel();
     }
 
     /** Sends a signal, such as {@code INT}, to the work. Before the grant, cancels the wait. */
     public void signal(String name) {
-        if (work == null) {
+        if (execution == null) {
             cancel();
         } else {
-            work.signal(name);
+            execution.work.signal(name);
         }
     }
 
     /** Renews without waiting for the next heartbeat, because a store has reconnected and may have lost the locks. */
     public void renewNow() {
-        if (work != null) {
-            work.renewNow();
+        if (execution != null) {
+            execution.work.renewNow();
         }
     }
 
-    private void acquire() {
-        if (cancelled) {
-            return;
+    /** From the grant to the release. */
+    private final class Execution implements Lease.Listener {
+        private final LastRun run;
+        private final LeasedWork work;
+        private final boolean slotRun;
+
+        private Optional<RunResult> exit = Optional.empty();
+        private Duration worked = Duration.ZERO;
+        private boolean leaseLost;
+
+        Execution(Grant grant) {
+            run = grant.run();
+            work = new LeasedWork(
+                    lockTerms, grant, memory, order.target().terms().killGrace(), host, this);
+            slotRun = SlotRun.is(memory.ledger(), run.fence());
         }
-        racing = true;
-        Future<RaceOutcome> raced = order.resumes() ? race.resume() : race.run(List::of, () -> false);
-        raced.onSuccess(outcome -> {
-            racing = false;
-            if (outcome instanceof RaceOutcome.Granted granted) {
-                begin(granted.grant());
-            } else if (cancelled) {
-                giveUp(new Result.GivenUp());
-            } else if (outcome instanceof RaceOutcome.Refused refused) {
-                refused(refused);
-            } else if (outcome instanceof RaceOutcome.Recovering) {
-                lastResponse = host.clock().now();
-                unanswered(Optional.of(race.recoveryReason()));
+
+        void begin() {
+            if (order.resumes()) {
+                work.markRunning();
+            }
+            work.startRenewing();
+            workload.happened(events.begun(run, work.stores()));
+        }
+
+        Future<Result> runWork() {
+            List<String> stores = work.stores();
+            host.stores().members().stream()
+                    .map(Member::name)
+                    .filter(store -> !stores.contains(store))
+                    .forEach(store -> workload.storeMissing(store, stores));
+            if (order.resumes()) {
+                worked = Duration.ofMillis(
+                        Math.max(0, wallClock.millis() - run.info().startedAtMillis()));
+            } else if (slotRun) {
+                workload.slotRunStarted();
+            }
+            Duration startedAt = host.clock().now().minus(worked);
+            return work.launch(first -> workload.start(run, first)).compose(ending -> {
+                worked = host.clock().now().minus(startedAt);
+                return exited(ending);
+            });
+        }
+
+        private Future<Result> exited(Ending ending) {
+            workload.exited(ending);
+            boolean stopped = leaseLost || !ending.byItself();
+            RunResult own = order.info().kind() == RunKind.EXEC
+                    ? RunResult.of(ending.exitCode(), order.target().successCodes())
+                    : RunResult.of(ending.exitCode());
+            exit = Optional.of(own).filter(code -> workload.hasResult());
+            LastRun over;
+            if (stopped || exit.isEmpty()) {
+                over = endedAs(stopped ? RunOutcome.LOCK_LOST : RunOutcome.INTERRUPTED);
             } else {
-                unanswered(Optional.empty());
+                over = own.succeeded()
+                        ? endedAs(RunOutcome.SUCCEEDED)
+                        : run.execFailed(ending.exitCode(), wallClock.millis());
             }
-        });
-    }
-
-    private void unanswered(Optional<String> reason) {
-        Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.silence())));
-        if (left.isZero()) {
-            giveUp(new Result.Unanswered(reason));
-        } else {
-            retryIn(shorter(slowPoll(), left));
+            return release(over).map(released -> {
+                if (!work.isResultStored()) {
+                    workload.resultNotStored();
+                }
+                return new Result.Ended(ending.exitCode(), stopped);
+            });
         }
-    }
 
-    private void refused(RaceOutcome.Refused outcome) {
-        lastResponse = host.clock().now();
-        Duration left = timeUntil(deadline);
-        if (order.slot().isPresent() && !order.resumes()) {
-            result.tryComplete(new Result.SlotRefused(outcome.answer().kind(), blocker(outcome)));
-        } else if (waiter.yielding()) {
-            retryIn(nextFastPoll()); // even past the deadline, because a lock without a holder is never refused
-        } else if (left.isZero()) {
-            giveUp(outcome.holder()
-                    .<Result>map(Result.Held::new)
-                    .orElseGet(() -> new Result.Unanswered(Optional.empty())));
-        } else if (order.resumes() || outcome.holder().isEmpty()) {
-            retryIn(shorter(slowPoll(), left));
-        } else {
-            Duration latest =
-                    shorter(deadline, lastResponse.plus(outcome.blockedFor()).plusMillis(1));
-            reservation
-                    .map(DeploymentReservation::start)
-                    .orElseGet(Future::succeededFuture)
-                    .andThen(reserved -> workload.waiting(outcome.holders()))
-                    .compose(reserved -> isNextInLine(outcome.holder().get(), left))
-                    .onSuccess(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(latest))));
+        Future<Result> releaseUnused() {
+            return release(run.neverStarted(wallClock.millis())).map(new Result.GivenUp());
         }
-    }
 
-    /** A deployment also holds the job's own lock, but only its own lock shows what it is. */
-    private static Optional<Holder> blocker(RaceOutcome.Refused outcome) {
-        return outcome.holders().stream()
-                .filter(holder -> holder.name().equals(Deployment.LOCK))
-                .findFirst()
-                .or(outcome::holder);
-    }
-
-    private Future<Boolean> isNextInLine(Holder holder, Duration patience) {
-        Duration now = host.clock().now();
-        if (now.compareTo(refreshReservationAt) < 0) {
-            return Future.succeededFuture(true);
+        Future<?> releaseFailed() {
+            return release(endedAs(RunOutcome.FAILED));
         }
-        return waiter.reserve(order.target().ledgersOf(holder.name()), patience).map(reserved -> {
-            if (reserved) {
-                refreshReservationAt = now.plus(LockWaiter.RESERVATION_TTL.dividedBy(2));
-            } else {
-                fastPoll = MIN_FAST_POLL;
-            }
-            return reserved;
-        });
-    }
 
-    private Duration nextFastPoll() {
-        fastPoll = shorter(fastPoll.multipliedBy(2), MAX_FAST_POLL);
-        return fastPoll;
-    }
-
-    /** Jitter keeps waiters from polling in step. */
-    private Duration slowPoll() {
-        return Duration.ofMillis(
-                (long) (POLL_INTERVAL.toMillis() * (0.75 + host.random().nextDouble() / 2)));
-    }
-
-    private void retryIn(Duration delay) {
-        host.timers().after(delay, this::acquire);
-    }
-
-    private void giveUp(Result why) {
-        // After a failed resume, the work may run until its lease ends. Only its cancellation shows that it is over.
-        Future<Void> freed = order.resumes() && !cancelled ? Future.succeededFuture() : race.close();
-        freed.onSuccess(free -> result.tryComplete(why));
-    }
-
-    private void begin(Grant grant) {
-        LastRun run = grant.run();
-        LeasedWork leased =
-                new LeasedWork(lockTerms, grant, memory, order.target().terms().killGrace(), host, this);
-        work = leased;
-        slotRun = SlotRun.is(memory.ledger(), run.fence());
-        leased.startRenewing();
-        workload.happened(events.begun(run, leased.stores()));
-        var unused = endReservation();
-        if (cancelled) {
-            release(leased, run.neverStarted(wallClock.millis()), Optional.empty(), Duration.ZERO)
-                    .onSuccess(free -> result.tryComplete(new Result.GivenUp()));
-            return;
+        private LastRun endedAs(RunOutcome outcome) {
+            return run.execEnded(outcome, wallClock.millis());
         }
-        List<String> stores = leased.stores();
-        host.stores().members().stream()
-                .map(Member::name)
-                .filter(store -> !stores.contains(store))
-                .forEach(store -> workload.storeMissing(store, stores));
-        if (slotRun && !order.resumes()) {
-            workload.slotRunStarted();
+
+        private Future<Boolean> release(LastRun over) {
+            return work.finish().compose(safe -> {
+                RunOutcome outcome = over.info().outcome();
+                CoordinatorEvent event = events.released(
+                        over, work.stores(), outcome, exit, worked, worked, Optional.empty(), work.killedChildren());
+                workload.happened(event);
+                if (!slotRun || over.info().neverStarted()) {
+                    return work.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
+                }
+                workload.slotRunEnded(outcome.succeeded());
+                Settlement settlement =
+                        Settlement.ofSlotRun(over, outcome, order.target().dependents());
+                return work.release(over, settlement.change(), events.announcement(over, event));
+            });
         }
-        Duration begun = host.clock().now().minus(workedBeforeResume(run));
-        leased.launch(first -> workload.start(run, first)).onComplete(ending -> {
-            if (ending.succeeded()) {
-                ended(leased, run, ending.result(), host.clock().now().minus(begun));
-            } else if (ending.cause() instanceof CommandStartException) {
-                release(leased, endOf(run, RunOutcome.FAILED), Optional.empty(), Duration.ZERO)
-                        .onSuccess(free -> result.tryFail(ending.cause()));
-            } else {
-                result.tryFail(ending.cause());
-            }
-        });
-    }
 
-    private Duration workedBeforeResume(LastRun run) {
-        long millis = wallClock.millis() - run.info().startedAtMillis();
-        return Duration.ofMillis(order.resumes() ? Math.max(0, millis) : 0);
-    }
+        @Override
+        public void renewed(Duration until) {
+            // Only job runs publish heartbeat events.
+        }
 
-    private void ended(LeasedWork leased, LastRun run, Ending ending, Duration worked) {
-        workload.exited(ending);
-        boolean stopped = leaseLost || !ending.byItself();
-        RunResult own = order.info().kind() == RunKind.EXEC
-                ? RunResult.of(ending.exitCode(), order.target().successCodes())
-                : RunResult.of(ending.exitCode());
-        RunOutcome byExitCode = own.succeeded() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
-        RunOutcome ownOutcome = workload.hasResult() ? byExitCode : RunOutcome.INTERRUPTED;
-        Optional<RunResult> exit = Optional.of(own).filter(code -> workload.hasResult());
-        LastRun over = !stopped && ownOutcome.equals(RunOutcome.FAILED)
-                ? run.execFailed(ending.exitCode(), wallClock.millis())
-                : endOf(run, stopped ? RunOutcome.LOCK_LOST : ownOutcome);
-        release(leased, over, exit, worked).onSuccess(free -> {
-            if (!leased.isResultStored()) {
-                workload.resultNotStored();
-            }
-            result.tryComplete(new Result.Ended(ending.exitCode(), stopped));
-        });
-    }
-
-    private LastRun endOf(LastRun run, RunOutcome outcome) {
-        return run.execEnded(outcome, wallClock.millis());
-    }
-
-    private Future<Boolean> release(LeasedWork leased, LastRun over, Optional<RunResult> exit, Duration worked) {
-        return leased.finish().compose(safe -> {
-            RunOutcome outcome = over.info().outcome();
-            CoordinatorEvent event = events.released(
-                    over, leased.stores(), outcome, exit, worked, worked, Optional.empty(), leased.killedChildren());
-            workload.happened(event);
-            if (!slotRun || over.info().neverStarted()) {
-                return leased.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
-            }
-            workload.slotRunEnded(outcome.succeeded());
-            Settlement settlement =
-                    Settlement.ofSlotRun(over, outcome, order.target().dependents());
-            return leased.release(over, settlement.change(), events.announcement(over, event));
-        });
-    }
-
-    @Override
-    public void renewed(Duration until) {
-        // Only job runs publish heartbeat events.
-    }
-
-    @Override
-    public void lost(Lease.Loss how) {
-        leaseLost = true;
-        workload.leaseLost(how);
-    }
-
-    private Duration timeUntil(Duration moment) {
-        Duration left = moment.minus(host.clock().now());
-        return left.isNegative() ? Duration.ZERO : left;
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+        @Override
+        public void lost(Lease.Loss how) {
+            leaseLost = true;
+            workload.leaseLost(how);
+        }
     }
 }

@@ -31,6 +31,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
@@ -64,6 +65,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class JobWorker {
     private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
+    private static final Duration RETRY_AFTER_ERROR = Duration.ofSeconds(1);
 
     /** A worker has one race at a time. */
     private enum RaceState {
@@ -178,9 +180,28 @@ public final class JobWorker {
             return;
         }
         raceState = RaceState.RACING;
-        applyReload()
+        Future.succeededFuture()
+                .compose(now -> applyReload())
                 .compose(applied -> setup.race().run(this::triggersForAttempt, () -> run != null))
-                .onSuccess(this::onRaceEnded);
+                .andThen(this::onRaceEnded)
+                .onFailure(this::onError);
+    }
+
+    /** The one failure path. The worker races again, and skips the triggers that stay undecided, as in a store outage. */
+    private void onError(Throwable cause) {
+        LOG.atError()
+                .addKeyValue("indexer", id)
+                .setCause(cause)
+                .log("internal error in the job's worker; please report it");
+        polls.schedule(policy -> policy.afterUndecidedRace(RETRY_AFTER_ERROR));
+        if (!racing()) {
+            if (run == null) {
+                slots.release(id);
+            }
+            triggers.skipOverdue();
+            stopIfIdle();
+            retireIfIdle();
+        }
     }
 
     private List<TriggerRequest> triggersForAttempt() {
@@ -188,9 +209,13 @@ public final class JobWorker {
         return triggers.requests();
     }
 
-    private void onRaceEnded(RaceOutcome outcome) {
+    private void onRaceEnded(AsyncResult<RaceOutcome> race) {
         boolean backlog = raceState == RaceState.RACING_WITH_BACKLOG;
         raceState = RaceState.IDLE;
+        if (race.failed()) {
+            return;
+        }
+        RaceOutcome outcome = race.result();
         releaseUnusedSlot(outcome);
         if (outcome instanceof RaceOutcome.Granted granted) {
             startRun(granted);
@@ -276,10 +301,6 @@ public final class JobWorker {
 
     private void startRun(RaceOutcome.Granted granted) {
         Grant grant = granted.grant();
-        setup.starvation().onGranted(storeTime());
-        CoordinatorEvent lockWon = events().begun(
-                        grant.run(), resources.stores().names(grant.leaseEnds().keySet()));
-        resources.publisher().publish(lockWon, grant.lockWonPublished());
         Run started = new Run(
                 new RunStart(id, grant.run(), grant.previousRun(), PartialRuns.rebuildsOnlyInvalid(grant)),
                 grant,
@@ -291,11 +312,21 @@ public final class JobWorker {
                 timers,
                 context);
         run = started;
+        started.execute(() -> announce(granted, started))
+                .andThen(over -> onRunReleased())
+                .onFailure(this::onError);
+    }
+
+    private void announce(RaceOutcome.Granted granted, Run started) {
+        Grant grant = granted.grant();
+        setup.starvation().onGranted(storeTime());
+        CoordinatorEvent lockWon = events().begun(
+                        grant.run(), resources.stores().names(grant.leaseEnds().keySet()));
+        resources.publisher().publish(lockWon, grant.lockWonPublished());
         triggers.answerGranted(granted.answer(), lockWon, started.holder());
         if (draining()) {
             started.interrupt();
         }
-        started.begin().onSuccess(released -> onRunReleased());
     }
 
     private void onRunReleased() {
@@ -489,7 +520,7 @@ public final class JobWorker {
                 slots.leave(id);
                 Race race = setup.race();
                 Future<Void> freed = race.mayHoldPartialLocks() ? race.giveUp() : Future.succeededFuture();
-                freed.onSuccess(stopped::tryComplete);
+                freed.onComplete(tried -> stopped.tryComplete());
             }
         }
     }

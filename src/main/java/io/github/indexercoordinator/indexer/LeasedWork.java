@@ -17,11 +17,11 @@ import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +51,8 @@ final class LeasedWork implements Lease.Listener {
     private final Lease lease;
     private final RunConnections connections;
     private @Nullable GuardedProcess process;
+    private boolean mayBeRunning;
+    private boolean released;
     private boolean stopping;
     private boolean lossReported;
     private boolean killedChildren;
@@ -100,37 +102,40 @@ final class LeasedWork implements Lease.Listener {
         return killedChildren;
     }
 
+    /** Declares that the work is already running, before {@link #launch} attaches to it. */
+    void markRunning() {
+        mayBeRunning = true;
+    }
+
     /**
      * Runs one process, and completes when it and all of its children have exited. Fails with {@link
-     * CommandStartException} if nothing was started; the locks are then still held. After any other failure the lease is
-     * expiring and must not be released.
+     * CommandStartException} if nothing was started. After any other failure, call {@link #abort}.
      */
     Future<Ending> launch(Starter starter) {
-        GuardedProcess started;
+        mayBeRunning = true;
+        return host.onContext(start(starter)).andThen(ending -> {
+            process = null;
+            mayBeRunning = ending.failed() && !(ending.cause() instanceof CommandStartException);
+            if (ending.succeeded()) {
+                exited(ending.result());
+            }
+        });
+    }
+
+    private Future<Ending> start(Starter starter) {
         try {
-            started = starter.start(GuardTerm.of(lease.validUntil(), killGrace));
+            GuardedProcess started = starter.start(GuardTerm.of(lease.validUntil(), killGrace));
+            process = started;
+            host.onContext(started.aboutToKillChildren())
+                    .onComplete(warning -> interrupt(SCAN_PATIENCE, GuardedProcess::killChildren));
+            return started.ended();
         } catch (CommandStartException notStarted) {
             return Future.failedFuture(notStarted);
         } catch (RuntimeException | Error unexpected) {
             // Out of threads or memory, for example. A process may exist, and nothing would report its exit.
             describe(LOG.atError()).setCause(unexpected).log("unexpected error while starting the command");
-            lease.letExpire();
             return Future.failedFuture(new UnprovenEndException("cannot start the command: " + unexpected));
         }
-        process = started;
-        host.onContext(
-                started.aboutToKillChildren(), warning -> interrupt(SCAN_PATIENCE, GuardedProcess::killChildren));
-        Promise<Ending> exit = Promise.promise();
-        host.onContext(started.ended(), ending -> {
-            process = null;
-            if (ending.succeeded()) {
-                exited(ending.result());
-            } else if (!(ending.cause() instanceof CommandStartException)) {
-                lease.letExpire();
-            }
-            exit.handle(ending);
-        });
-        return exit.future();
     }
 
     private void exited(Ending ending) {
@@ -165,7 +170,8 @@ final class LeasedWork implements Lease.Listener {
         GuardedProcess target = process;
         if (target != null) {
             mayHaveLeftStatements = true;
-            host.onContext(connections.noteBeforeInterrupt(target, patience), noted -> action.accept(target));
+            host.onContext(connections.noteBeforeInterrupt(target, patience))
+                    .onComplete(noted -> action.accept(target));
         }
     }
 
@@ -177,20 +183,48 @@ final class LeasedWork implements Lease.Listener {
         lease.stop();
         Optional<Future<Boolean>> cleanup =
                 mayHaveLeftStatements ? connections.end(lease.validUntil()) : Optional.empty();
-        Promise<Void> finished = Promise.promise();
-        host.onContext(cleanup.orElseGet(() -> Future.succeededFuture(true)), gone -> {
-            if (!Boolean.TRUE.equals(gone.result())) {
-                describe(LOG.atError())
-                        .log("the command's statements may still be running in the database; its lock has expired");
-            }
-            finished.complete();
-        });
-        return finished.future();
+        return host.onContext(cleanup.orElseGet(() -> Future.succeededFuture(true)))
+                .transform(gone -> {
+                    if (!Boolean.TRUE.equals(gone.result())) {
+                        describe(LOG.atError())
+                                .log(
+                                        "the command's statements may still be running in the database; its lock has expired");
+                    }
+                    return Future.succeededFuture();
+                });
     }
 
     /** Records the result and releases the locks, as {@link Lease#release} does. Call it after {@link #finish}. */
-    Future<Boolean> release(LastRun ended, UnaryOperator<Ledger> recordResult, LockEvent released) {
-        return lease.release(ledger -> recordChildren(recordResult.apply(ledger), ended), released);
+    Future<Boolean> release(LastRun ended, UnaryOperator<Ledger> recordResult, LockEvent event) {
+        return lease.release(ledger -> recordChildren(recordResult.apply(ledger), ended), event)
+                .andThen(written -> released = written.succeeded());
+    }
+
+    /**
+     * Gives up the locks after any step has failed. They are released only if no process can be running, and are
+     * otherwise left to expire. Never fails.
+     *
+     * @param recordFailure calls {@link #finish} and {@link #release}
+     */
+    Future<Void> abort(Throwable cause, Supplier<Future<?>> recordFailure) {
+        if (!(cause instanceof CommandStartException || cause instanceof UnprovenEndException)) {
+            describe(LOG.atError()).setCause(cause).log("internal error in the run; please report it");
+        }
+        if (mayBeRunning) {
+            lease.letExpire(); // The guard stops the process before then.
+        }
+        if (mayBeRunning || released) {
+            return Future.succeededFuture();
+        }
+        return Future.succeededFuture()
+                .<Void>compose(now -> recordFailure.get().mapEmpty())
+                .recover(again -> {
+                    describe(LOG.atError()).setCause(again).log("cannot report the run's failure");
+                    if (!released) {
+                        lease.letExpire();
+                    }
+                    return Future.succeededFuture();
+                });
     }
 
     boolean isResultStored() {
@@ -247,11 +281,14 @@ final class LeasedWork implements Lease.Listener {
     }
 
     private void stopAfter(Lease.Loss how) {
-        if (!lossReported) {
-            lossReported = true;
-            owner.lost(how);
+        try {
+            if (!lossReported) {
+                lossReported = true;
+                owner.lost(how);
+            }
+        } finally {
+            stop();
         }
-        stop();
     }
 
     private LoggingEventBuilder describe(LoggingEventBuilder event) {

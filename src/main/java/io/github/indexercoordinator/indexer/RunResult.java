@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * What came of a run's commands.
+ * The result of a run's commands.
  *
  * @param exitCode the last command's own; 128 + n after signal n
  * @param detail why it failed, where more is known than its exit code
- * @param repaired indexers whose marks, left behind by an earlier run, were taken away
+ * @param repaired indexers whose stale status from an earlier run was reset
  */
 public record RunResult(int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired) {
-    /** An exit code above it tells of a signal. */
+    /** A higher exit code stands for a signal. */
     static final int SIGNALS = 128;
 
     private static final int MOST_SIGNALS = 31;
@@ -22,7 +22,7 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
         repaired = List.copyOf(repaired);
     }
 
-    /** Which signal has ended the command, for people; empty when none has. Exit codes above those for signals are its own: PHP's is 255. */
+    /** Describes the signal that killed the command. Empty for other exit codes, such as PHP's 255. */
     public Optional<String> signal() {
         int signal = exitCode - SIGNALS;
         if (signal == KILL) {
@@ -34,6 +34,13 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
     /** A command that could not be started, with the exit code that a shell gives then. */
     static RunResult notStarted(String why) {
         return new RunResult(126, false, Optional.of(why), List.of());
+    }
+
+    /** A run that failed because of an exception in the node, after this result of its last command. */
+    static RunResult internalError(Optional<RunResult> last) {
+        RunResult error = notStarted("internal error; see the node's log");
+        return last.map(ran -> new RunResult(ran.exitCode, false, error.detail, ran.repaired))
+                .orElse(error);
     }
 
     /** Exit code 0 is success. */

@@ -4,11 +4,10 @@ import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -24,12 +23,14 @@ public record WorkHost(
         BootClock clock,
         RandomGenerator random,
         Executor context) {
-    /** Passes the result of a future, which may complete on any thread, to a handler on the owning context. */
-    <T> void onContext(Future<T> future, Consumer<AsyncResult<T>> handler) {
+    /** The result of a future, which may complete on any thread, on the owning context. */
+    <T> Future<T> onContext(Future<T> future) {
+        Promise<T> here = Promise.promise();
         if (future.isComplete()) {
-            handler.accept(future);
+            here.handle(future);
         } else {
-            future.onComplete(result -> context.execute(() -> handler.accept(result)));
+            future.onComplete(result -> context.execute(() -> here.handle(result)));
         }
+        return here.future();
     }
 }

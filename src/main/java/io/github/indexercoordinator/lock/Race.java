@@ -90,12 +90,13 @@ public final class Race {
     }
 
     /**
-     * Runs one race. The future never fails.
+     * Runs one race. The future fails only after an unexpected exception.
      *
      * @param triggers supplies the waiting triggers for each attempt. With none, only a pending run can start.
      * @param ownRunActive whether an earlier run of this job on this node is not yet released
      */
     public Future<RaceOutcome> run(Supplier<List<TriggerRequest>> triggers, BooleanSupplier ownRunActive) {
+        mayHoldPartialLocks = true;
         return attemptWithoutRead(triggers, ownRunActive)
                 .compose(outcome ->
                         outcome.map(Future::succeededFuture).orElseGet(() -> attempt(triggers, ownRunActive, 0)))
@@ -108,7 +109,7 @@ public final class Race {
 
     /**
      * Runs one race for a command that an earlier process has started under the first token. Unless the race is
-     * granted, the locks stay as they are, because the command may use them until its lease ends. Never fails.
+     * granted, the locks stay as they are, because the command may use them until its lease ends.
      */
     public Future<RaceOutcome> resume() {
         context.claim().setInUse(true);
@@ -159,11 +160,9 @@ public final class Race {
                     if (number >= MAX_ATTEMPTS) {
                         return tooManyConflicts();
                     }
-                    Promise<RaceOutcome> next = Promise.promise();
-                    timers.after(
-                            backoff(number),
-                            () -> attempt(triggers, ownRunActive, number + 1).onComplete(next));
-                    return next.future();
+                    Promise<Void> due = Promise.promise();
+                    timers.after(backoff(number), due::complete);
+                    return due.future().compose(now -> attempt(triggers, ownRunActive, number + 1));
                 });
     }
 
@@ -189,7 +188,10 @@ public final class Race {
     public Future<Void> giveUp() {
         context.claim().setInUse(false);
         // An attempt that sees an active run cannot be granted, and every other decision frees the token's locks.
-        return attempt(List::of, () -> true, 0).mapEmpty();
+        return Future.succeededFuture()
+                .compose(now -> attempt(List::of, () -> true, 0))
+                .otherwiseEmpty()
+                .mapEmpty();
     }
 
     /**

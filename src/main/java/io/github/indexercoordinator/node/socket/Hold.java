@@ -52,7 +52,10 @@ final class Hold implements Exec.Workload, GuardedProcess {
     Future<Exec.Result> take(Exec asked) {
         exec = asked;
         result = asked.run().onComplete(end -> {
-            if (taken.future().isComplete() && client.isPresent()) {
+            if (end.failed()) {
+                taken.tryFail(end.cause());
+            }
+            if (taken.future().succeeded() && client.isPresent()) {
                 files.delete(token);
             }
         });

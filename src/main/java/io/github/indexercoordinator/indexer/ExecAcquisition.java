@@ -1,0 +1,229 @@
+package io.github.indexercoordinator.indexer;
+
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.indexer.Exec.Result;
+import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.Grant;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LedgerMemory;
+import io.github.indexercoordinator.lock.LockObservation;
+import io.github.indexercoordinator.lock.LockTerms;
+import io.github.indexercoordinator.lock.LockWaiter;
+import io.github.indexercoordinator.lock.Race;
+import io.github.indexercoordinator.lock.RaceOutcome;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SlotCall;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The first half of an {@link Exec}: races for the locks until they are granted, or the wait ends or is cancelled. */
+final class ExecAcquisition {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    // The lock stays idle until the request that is next in line notices the release, so that request polls faster.
+    private static final Duration MIN_FAST_POLL = Duration.ofMillis(2);
+    private static final Duration MAX_FAST_POLL = Duration.ofMillis(200);
+
+    private final Exec.Order order;
+    private final WorkHost host;
+    private final Consumer<List<Holder>> onWait;
+    private final LockWaiter waiter;
+    private final Race race;
+    private final Optional<DeploymentReservation> reservation;
+    private final Promise<Optional<Grant>> grant = Promise.promise();
+
+    private Result refusal = new Result.GivenUp();
+    private boolean cancelled;
+    private boolean racing;
+    private Duration deadline = Duration.ZERO;
+    private Duration lastResponse = Duration.ZERO;
+    private Duration refreshReservationAt = Duration.ZERO;
+    private Duration fastPoll = MIN_FAST_POLL;
+
+    ExecAcquisition(
+            Exec.Order order,
+            LockTerms terms,
+            WorkHost host,
+            LedgerMemory memory,
+            Supplier<String> tokens,
+            Consumer<List<Holder>> onWait) {
+        this.order = order;
+        this.host = host;
+        this.onWait = onWait;
+        waiter = new LockWaiter(host.stores(), terms.ttl());
+        Race.Rule rule = (ledger, triggers, observed, token) -> decide(ledger, observed, token);
+        race = new Race(terms, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
+        reservation = order.info().kind() == RunKind.DEPLOYMENT
+                ? Optional.of(new DeploymentReservation(host, tokens.get(), terms.ttl()))
+                : Optional.empty();
+    }
+
+    private Decision.Answer decide(Ledger ledger, LockObservation locks, String token) {
+        RunInfo info = order.info().withStart(locks.clockMicros() / 1000);
+        if (order.slot().isPresent()) {
+            SlotCall call = order.slot().get().call();
+            return order.resumes() ? call.resume(ledger, locks, token) : call.decide(ledger, locks, info, token);
+        }
+        return order.resumes() ? Decision.resume(ledger, locks, token) : waiter.decide(ledger, locks, info, token);
+    }
+
+    /** Completes with the grant, or without one for the reason in {@link #refusal}. */
+    Future<Optional<Grant>> start() {
+        lastResponse = host.clock().now();
+        deadline = lastResponse.plus(order.patience());
+        race();
+        return grant.future();
+    }
+
+    Result refusal() {
+        return refusal;
+    }
+
+    /** Ends the wait. A race that is in progress may still be granted. */
+    void cancel() {
+        if (!cancelled && !grant.future().isComplete()) {
+            cancelled = true;
+            if (!racing) {
+                giveUp(new Result.GivenUp()).onFailure(grant::tryFail);
+            }
+        }
+    }
+
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    /** Frees the locks that an undecided race may have left in some stores. */
+    Future<Void> freePartialLocks() {
+        // After a failed resume, the work may run until its lease ends. Only its cancellation shows that it is over.
+        return order.resumes() && !cancelled ? Future.succeededFuture() : race.close();
+    }
+
+    /** Lets jobs start again that a waiting deployment has held back. */
+    Future<Void> endReservation() {
+        return reservation.map(DeploymentReservation::stop).orElseGet(Future::succeededFuture);
+    }
+
+    private void race() {
+        if (!cancelled) {
+            racing = true;
+            Future.succeededFuture()
+                    .compose(now -> order.resumes() ? race.resume() : race.run(List::of, () -> false))
+                    .compose(this::onRaceEnded)
+                    .onFailure(grant::tryFail);
+        }
+    }
+
+    private Future<Void> onRaceEnded(RaceOutcome outcome) {
+        racing = false;
+        if (outcome instanceof RaceOutcome.Granted granted) {
+            grant.complete(Optional.of(granted.grant()));
+            return Future.succeededFuture();
+        }
+        if (cancelled) {
+            return giveUp(new Result.GivenUp());
+        }
+        if (outcome instanceof RaceOutcome.Unavailable) {
+            return onUnanswered(Optional.empty());
+        }
+        lastResponse = host.clock().now();
+        return outcome instanceof RaceOutcome.Refused refused
+                ? onRefused(refused)
+                : onUnanswered(Optional.of(race.recoveryReason()));
+    }
+
+    private Future<Void> onUnanswered(Optional<String> reason) {
+        Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.silence())));
+        return left.isZero() ? giveUp(new Result.Unanswered(reason)) : retryIn(shorter(slowPoll(), left));
+    }
+
+    private Future<Void> onRefused(RaceOutcome.Refused outcome) {
+        Duration left = timeUntil(deadline);
+        if (order.slot().isPresent() && !order.resumes()) {
+            return refuse(new Result.SlotRefused(outcome.answer().kind(), blocker(outcome)));
+        }
+        if (waiter.yielding()) {
+            return retryIn(nextFastPoll()); // even past the deadline, because a lock without a holder is never refused
+        }
+        if (left.isZero()) {
+            return giveUp(outcome.holder()
+                    .<Result>map(Result.Held::new)
+                    .orElseGet(() -> new Result.Unanswered(Optional.empty())));
+        }
+        if (order.resumes() || outcome.holder().isEmpty()) {
+            return retryIn(shorter(slowPoll(), left));
+        }
+        Duration latest =
+                shorter(deadline, lastResponse.plus(outcome.blockedFor()).plusMillis(1));
+        return reservation
+                .map(DeploymentReservation::start)
+                .orElseGet(Future::succeededFuture)
+                .andThen(reserved -> onWait.accept(outcome.holders()))
+                .compose(reserved -> isNextInLine(outcome.holder().get(), left))
+                .compose(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(latest))));
+    }
+
+    /** A deployment also holds the job's own lock, but only its own lock shows what it is. */
+    private static Optional<Holder> blocker(RaceOutcome.Refused outcome) {
+        return outcome.holders().stream()
+                .filter(holder -> holder.name().equals(Deployment.LOCK))
+                .findFirst()
+                .or(outcome::holder);
+    }
+
+    private Future<Boolean> isNextInLine(Holder holder, Duration patience) {
+        Duration now = host.clock().now();
+        if (now.compareTo(refreshReservationAt) < 0) {
+            return Future.succeededFuture(true);
+        }
+        return waiter.reserve(order.target().ledgersOf(holder.name()), patience).map(reserved -> {
+            if (reserved) {
+                refreshReservationAt = now.plus(LockWaiter.RESERVATION_TTL.dividedBy(2));
+            } else {
+                fastPoll = MIN_FAST_POLL;
+            }
+            return reserved;
+        });
+    }
+
+    private Duration nextFastPoll() {
+        fastPoll = shorter(fastPoll.multipliedBy(2), MAX_FAST_POLL);
+        return fastPoll;
+    }
+
+    /** Jitter keeps waiters from polling in step. */
+    private Duration slowPoll() {
+        return Duration.ofMillis(
+                (long) (POLL_INTERVAL.toMillis() * (0.75 + host.random().nextDouble() / 2)));
+    }
+
+    private Future<Void> retryIn(Duration delay) {
+        host.timers().after(delay, this::race);
+        return Future.succeededFuture();
+    }
+
+    private Future<Void> giveUp(Result why) {
+        return freePartialLocks().compose(freed -> refuse(why));
+    }
+
+    private Future<Void> refuse(Result why) {
+        refusal = why;
+        grant.tryComplete(Optional.empty());
+        return Future.succeededFuture();
+    }
+
+    private Duration timeUntil(Duration moment) {
+        Duration left = moment.minus(host.clock().now());
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+}

@@ -1,0 +1,93 @@
+package io.github.indexercoordinator.indexer;
+
+import io.github.indexercoordinator.event.ErrorLine;
+import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.ShortOutput;
+import io.github.indexercoordinator.guard.OutputLines;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** Masks the secrets in a run's output, and passes it to the history and the log. Lines arrive on the reader's thread. */
+final class RunOutput implements OutputLines.Receiver {
+    private static final Logger LOG = LoggerFactory.getLogger("indexer.output");
+
+    private final RunStart run;
+    private final RunOutputs outputs;
+    private final UnaryOperator<String> mask;
+    private final Consumer<String> unmasked;
+    private final Consumer<String> history;
+    private final OutputTail tail;
+
+    /** @param unmasked receives each line as it was printed */
+    RunOutput(RunStart run, RunResources resources, Consumer<String> unmasked) {
+        this.run = run;
+        this.unmasked = unmasked;
+        outputs = resources.outputs();
+        mask = resources.mask();
+        history = outputs.begin(run.id());
+        tail = new OutputTail(resources.outputTail());
+    }
+
+    @Override
+    public void accept(String line) {
+        String masked = masked(line);
+        keep(masked);
+        unmasked.accept(line);
+        if (outputs.logged()) {
+            log(Level.INFO).log(masked);
+        }
+    }
+
+    @Override
+    public void unfinished(String line) {
+        outputs.setUnfinished(run.id(), () -> {
+            String text = PrintableText.withoutColors(line).replaceFirst("\\e[\\[0-9;:]*\\z", "");
+            return masked(text.substring(0, maskableLength(text)));
+        });
+    }
+
+    @Override
+    public int maskableLength(String unfinished) {
+        return outputs.maskableLength(unfinished);
+    }
+
+    /** Readers remove color codes and apply carriage returns, which can join the pieces of a secret. */
+    private String masked(String line) {
+        return maskedIfRevealing(
+                maskedIfRevealing(mask.apply(line), PrintableText::withoutColors), ShortOutput::overwritten);
+    }
+
+    private String maskedIfRevealing(String line, UnaryOperator<String> display) {
+        String shown = display.apply(line);
+        String masked = shown.equals(line) ? line : mask.apply(shown);
+        return masked.equals(shown) ? line : masked;
+    }
+
+    /** Adds a line that is already masked. */
+    void keep(String line) {
+        tail.add(ShortOutput.overwritten(line));
+        history.accept(line);
+    }
+
+    /** The last lines, for the {@code released} event of a run that did not succeed. */
+    Optional<String> tail(RunOutcome outcome) {
+        return Optional.of(outcome.failedOrTimedOut() ? tail.textWithError(errorLine()) : tail.text())
+                .filter(text -> !text.isEmpty() && !outcome.succeeded());
+    }
+
+    /** The line that best explains a failure; may be empty. */
+    String errorLine() {
+        return ErrorLine.of(outputs.of(run.id()).orElse(""));
+    }
+
+    /** A log entry that appears with the run's output. */
+    LoggingEventBuilder log(Level level) {
+        return LOG.atLevel(level).addKeyValue("indexer", run.indexer()).addKeyValue("run", run.id());
+    }
+}
