@@ -11,9 +11,10 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.config.OperatorGroup;
 import io.github.indexercoordinator.config.Secret;
-import io.github.indexercoordinator.config.StateFolder;
-import io.github.indexercoordinator.config.ThisUser;
-import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.StateFolder;
+import io.github.indexercoordinator.config.host.ThisUser;
+import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.node.HostResources;
@@ -159,9 +160,7 @@ final class ForegroundNode implements NodeRunner {
             LogSetup.setLevel(next.log().level());
         });
         // Reading a Magento installation can take half a minute and must not delay a stop.
-        Thread reloads = new Thread(() -> serveReloads(new Reloader(node, InstantSource.system())), "reload");
-        reloads.setDaemon(true);
-        reloads.start();
+        DaemonThreads.start("reload", () -> serveReloads(new Reloader(node, InstantSource.system())));
         reportReadiness(node);
         signalled.get();
         stop(

@@ -2,6 +2,7 @@ package io.github.indexercoordinator;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.HandlerProcess;
@@ -167,8 +168,6 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     /** Uses a daemon thread, so that a handler that never returns does not keep the JVM alive. */
     void onNewThread(Runnable task) {
-        Thread thread = new Thread(() -> callbacks.execute(task), "handler-" + job());
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("handler-" + job(), () -> callbacks.execute(task));
     }
 }

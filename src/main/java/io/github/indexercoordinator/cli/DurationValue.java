@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Durations;
-import io.github.indexercoordinator.config.UnfitException;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -6,7 +6,7 @@ import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.NodeClient;
 import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.StateFolder;
+import io.github.indexercoordinator.config.host.StateFolder;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;

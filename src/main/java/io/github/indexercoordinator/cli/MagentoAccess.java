@@ -4,16 +4,19 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.OperatorGroup;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.Warning;
+import io.github.indexercoordinator.config.Warning.Kind;
+import io.github.indexercoordinator.config.host.ThisUser;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Keeps a command from working with fewer jobs or lock stores than the nodes, because its user sees less of Magento. */
 final class MagentoAccess {
     private MagentoAccess() {}
 
     static void requireAllJobs(Configuration configuration) throws ConfigurationException {
-        for (String warning : configuration.warnings()) {
-            if (warning.startsWith(Installation.UNREADABLE) && discovers(configuration)) {
+        for (String warning : Warning.in(configuration, Kind.UNREADABLE_MAGENTO_FILE)) {
+            if (discovers(configuration)) {
                 throw refusal(warning + ", so jobs may be missing;"
                         + " give this user the same access to Magento's files as a deployment user");
             }
@@ -22,7 +25,8 @@ final class MagentoAccess {
 
     /** An installation without the operators' group only gets the warning, because its scripts may rely on that. */
     static void requireAllStores(Configuration configuration) throws ConfigurationException {
-        if (configuration.warnings().containsAll(List.of(Installation.NO_DATABASE, Installation.COMPUTED_DATABASE))
+        if (!Warning.in(configuration, Kind.NO_DATABASE).isEmpty()
+                && !Warning.in(configuration, Kind.COMPUTED_DATABASE).isEmpty()
                 && OperatorGroup.of(configuration).isPresent()) {
             throw refusal(Installation.COMPUTED_DATABASE + ", so a lock store may be missing;"
                     + " give this user the variables and files that env.php reads, or set mysql.uri");
@@ -35,9 +39,10 @@ final class MagentoAccess {
      * @param quiet whether to leave out the warning that also appears during a MySQL outage
      */
     static List<String> warnings(Configuration configuration, boolean quiet) {
-        return configuration.warnings().stream()
-                .filter(warning -> warning.equals(Installation.NO_DATABASE)
-                        || (warning.startsWith(Installation.NOT_LISTED) && !quiet && !ThisUser.isRoot()))
+        return Stream.concat(
+                        Warning.in(configuration, Kind.INDEXERS_NOT_LISTED).stream()
+                                .filter(warning -> !quiet && !ThisUser.isRoot()),
+                        Warning.in(configuration, Kind.NO_DATABASE).stream())
                 .toList();
     }
 

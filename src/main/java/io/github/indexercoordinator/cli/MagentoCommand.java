@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
-import io.github.indexercoordinator.config.CallerLocale;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.CallerLocale;
+import io.github.indexercoordinator.config.host.ThisUser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

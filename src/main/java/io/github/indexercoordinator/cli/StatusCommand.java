@@ -8,6 +8,7 @@ import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.indexer.OutputPart;
 import io.github.indexercoordinator.monitor.history.NodeApiHistory;
 import io.github.indexercoordinator.monitor.status.CheckResult;
@@ -98,9 +99,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
 
     private int runWithTimeout() throws Exception {
         FutureTask<Integer> task = new FutureTask<>(this::run);
-        Thread thread = new Thread(task, "status-check");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("status-check", task);
         try {
             return task.get(timeout, TimeUnit.SECONDS);
         } catch (TimeoutException e) {

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.config.host.Version;
 import picocli.CommandLine.IVersionProvider;
 
 /** The version, as picocli asks for it. */

@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.ShellLine;
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -7,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** What a process is started with. */
 final class CommandTypes {
-    private static final Pattern PROGRAM = Pattern.compile("[\\p{L}\\w./{}+@:-]+");
+
     private static final Pattern VARIABLE_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
     private static final Pattern BARE_REFERENCE = Pattern.compile("\\$([A-Za-z_][A-Za-z0-9_]*)");
@@ -25,7 +28,7 @@ final class CommandTypes {
     }
 
     private static List<String> jobCommand(Given given) throws UnfitException {
-        if (given instanceof Given.Scalar line && isShellLine(line.text())) {
+        if (given instanceof Given.Scalar line && ShellLine.isShellLine(line.text())) {
             Types.refuseNul(line.text());
             return List.of("/bin/sh", "-c", line.text());
         }
@@ -33,11 +36,6 @@ final class CommandTypes {
             throw new UnfitException("is empty; write a shell line, or [] for a job that only exec runs");
         }
         return given instanceof Given.Items list && list.items().isEmpty() ? List.of() : command(given);
-    }
-
-    /** A program's name alone runs without a shell. */
-    static boolean isShellLine(String text) {
-        return !text.isBlank() && !PROGRAM.matcher(text).matches();
     }
 
     /** Variables for a command: names and texts. The texts may be secret, so only the names are shown. */
@@ -50,7 +48,8 @@ final class CommandTypes {
 
     private static List<String> command(Given given) throws UnfitException {
         if (given instanceof Given.Scalar program
-                && PROGRAM.matcher(program.text()).matches()) {
+                && !program.text().isBlank()
+                && !ShellLine.isShellLine(program.text())) {
             return List.of(program.text());
         }
         if (!(given instanceof Given.Items list)

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.FileContent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.host.HostName;
+import io.github.indexercoordinator.config.yaml.Place;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.CodeSource;
@@ -131,29 +133,31 @@ public final class ConfigurationLoader implements ConfigurationSource {
             IncludedJobs.read(file, environment, faults, purpose).addTo(document, substitution);
             sources.add(file);
         }
-        List<String> warnings = overlay(substitution, document, faults, magento);
+        faults.warnFirst(overlay(substitution, document, faults, magento));
         NamedFiles files = new NamedFiles(values, folder);
         Configuration configuration = new ConfigurationReader(
                         values, files, substitution, hostName, ScheduleWarnings.hostZone(environment))
-                .read(sources, document.indexers().keySet(), magento, warnings);
+                .read(sources, document.indexers().keySet(), magento);
         faults.throwIfAny(configuration);
         return Faults.withMaskedWarnings(configuration);
     }
 
-    private List<String> overlay(Substitution substitution, Document document, Faults faults, MagentoReader magento) {
+    private List<Warning> overlay(Substitution substitution, Document document, Faults faults, MagentoReader magento) {
 
         EnvironmentSource variables = new EnvironmentSource(document, faults);
         Map<String, List<Variables.Target>> written =
                 Variables.known(document.indexers().keySet());
         variables.read(written, environment);
-        List<String> warnings = new ArrayList<>(magento.fill());
+        List<Warning> warnings = new ArrayList<>(
+                magento.fill().stream().map(Warning::ofInstallation).toList());
         Map<String, List<Variables.Target>> known =
                 Variables.known(document.indexers().keySet());
         Map<String, List<Variables.Target>> ofFound = new LinkedHashMap<>(known);
         ofFound.keySet().removeAll(written.keySet());
         variables.read(ofFound, environment);
         magento.completeExtensionJob();
-        Variables.warning(environment, known.keySet(), substitution.used()).ifPresent(warnings::add);
+        Variables.warning(environment, known.keySet(), substitution.used())
+                .ifPresent(text -> warnings.add(new Warning(Warning.Kind.OTHER, "", text, "")));
         return warnings;
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;

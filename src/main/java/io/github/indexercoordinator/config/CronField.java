@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.regex.Matcher;

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.host.FileAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.Place;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,6 +2,11 @@ package io.github.indexercoordinator.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.YamlParser;
+import io.github.indexercoordinator.config.yaml.YamlValues;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -54,7 +59,7 @@ final class EnvironmentSource {
             case COMMA_SEPARATED -> new Given.Items(place, words(text));
             case JSON_LIST -> new Given.Items(place, list(text));
             case JSON_MAP -> new Given.Entries(place, map(text));
-            case JSON_TREE -> new YamlValues(place, value -> value).tree(YamlParser.parse(text, place));
+            case JSON_TREE -> new YamlValues(place, value -> value, Types::quote).tree(YamlParser.parse(text, place));
         };
     }
 

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Gathers what is wrong, so that all of it can be said at once. Not thread-safe. */
+/** Collects the errors and warnings of a configuration, so that all are reported together. Not thread-safe. */
 final class Faults {
     private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u2028\\u2029]");
 
@@ -24,9 +26,9 @@ final class Faults {
     private final Set<String> unreadIncludes = new LinkedHashSet<>();
     private final Set<String> paths = new HashSet<>();
     private final Set<String> underJobs = new HashSet<>();
-    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<Warning> warnings = new LinkedHashSet<>();
 
-    /** Notes a fault of the key with this path; an empty path: of the whole. Said once, however often a key is read. */
+    /** Adds an error for a key, or for the file if the path is empty. Repeats are ignored. */
     void add(Place place, String path, String text) {
         paths.add(path);
         faults.add(new Fault(place, path, text));
@@ -41,9 +43,18 @@ final class Faults {
         cause.faults().forEach(fault -> unreadIncludes.add(escape(fault)));
     }
 
-    /** Notes a value that is allowed but probably a mistake. */
-    void warn(Place place, String path, String text) {
-        warnings.add(escape(place + ": " + asWritten(path) + ": " + text));
+    /** Notes a value that is allowed but probably a mistake, and prefixes the message with its place. */
+    void warn(Place place, String path, Warning warning) {
+        String message = escape(place + ": " + asWritten(path) + ": " + warning.message());
+        warnings.add(new Warning(warning.kind(), warning.path(), message, escape(warning.correction())));
+    }
+
+    /** Adds warnings about no particular line, which are listed first. */
+    void warnFirst(List<Warning> general) {
+        List<Warning> others = warnings();
+        warnings.clear();
+        warnings.addAll(general);
+        warnings.addAll(others);
     }
 
     /** Makes messages name this job's keys as the file does. */
@@ -51,16 +62,16 @@ final class Faults {
         underJobs.add(Schema.INDEXERS + "." + job);
     }
 
-    private String asWritten(String path) {
+    String asWritten(String path) {
         boolean renamed = underJobs.contains(path) || underJobs.contains(path.replaceFirst("\\.[^.]*$", ""));
         return renamed ? Schema.JOBS + path.substring(Schema.INDEXERS.length()) : path;
     }
 
-    List<String> warnings() {
+    List<Warning> warnings() {
         return List.copyOf(warnings);
     }
 
-    /** Whether this key already has one, so that what follows from it need not be said too. */
+    /** Whether this key has an error, whose consequences need not be reported. */
     boolean concern(String path) {
         return paths.contains(path);
     }
@@ -96,17 +107,13 @@ final class Faults {
 
     /** A warning may show a corrected command, which can contain any of the configuration's secrets. */
     static Configuration withMaskedWarnings(Configuration configuration) {
-        if (configuration.warnings().stream().noneMatch(warning -> warning.contains(CommandSpelling.CORRECTION))) {
+        List<Warning> all = configuration.settings().warnings();
+        if (all.stream().allMatch(warning -> warning.correction().isEmpty())) {
             return configuration;
         }
         Redactor redactor = new Redactor(configuration, Map.of());
-        return configuration.withWarnings(configuration.warnings().stream()
-                .map(warning -> {
-                    int command = warning.indexOf(CommandSpelling.CORRECTION);
-                    return command < 0
-                            ? warning
-                            : warning.substring(0, command) + redactor.redact(warning.substring(command));
-                })
+        return configuration.withWarnings(all.stream()
+                .map(warning -> warning.message() + redactor.redact(warning.correction()))
                 .toList());
     }
 
@@ -117,9 +124,6 @@ final class Faults {
                         && !reference.secrets().isEmpty());
         String text = QUOTED.matcher(usesSecret ? Redactor.withoutRejectedValue(fault.text()) : fault.text())
                 .replaceAll(quoted -> Matcher.quoteReplacement(redactor.redact(quoted.group())));
-        if (!asWritten(fault.path()).equals(fault.path())) {
-            text = text.replace("did you mean " + Schema.INDEXERS + ".", "did you mean " + Schema.JOBS + ".");
-        }
         return escape(fault.place() + ": " + (fault.path().isEmpty() ? "" : asWritten(fault.path()) + ": ") + text);
     }
 

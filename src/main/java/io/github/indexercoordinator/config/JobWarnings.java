@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.CommandWarnings;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Warns about jobs that are valid but behave differently from the crontab line they were probably copied from. */
@@ -20,11 +22,11 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         if (job.hasCommand()) {
             checkCommand(job, path);
         } else if (job.hasAutomaticRuns() && NodeProfile.unknown(node).mayRun(job)) {
-            values.warn(path, missingHandler(job.id()));
+            values.warn(path, new Warning(Warning.Kind.MISSING_HANDLER, job.id(), missingHandler(job.id()), ""));
         }
     }
 
-    static String missingHandler(String job) {
+    private static String missingHandler(String job) {
         return "is empty, so the schedule, retries and after of " + job + " start runs only on a node with its Java"
                 + " handler; give the job a command, use expectSchedule if cron starts it, or list the handler's nodes"
                 + " in nodes";
@@ -50,7 +52,12 @@ record JobWarnings(Values values, Substitution substitution, String node) {
                                 + " outside the shell's single quotes");
             }
         }
-        CommandWarnings.of(job.command(), job.policy()).forEach(warning -> values.warn(path, warning));
+        Optional<String> defaultChildWait = Optional.of(job.policy().waitForChildren())
+                .filter(JobPolicy.DEFAULT.waitForChildren()::equals)
+                .map(Durations::show);
+        new CommandWarnings(job.policy().successCodes(), defaultChildWait, Types::quote)
+                .of(job.command())
+                .forEach(warning -> values.warn(path, warning));
     }
 
     private static boolean assigns(String line, String name) {

@@ -84,8 +84,7 @@ public final class Limits {
     public static final int OUTPUT_CHUNK_BYTES = 256 << 10;
 
     public static final int CONFIGURATION_BYTES = 1 << 20;
-    /** A file that another user may have written, and what Magento or PHP answer. */
-    public static final int FILE_BYTES = 4 << 20;
+
     /** For PHP to work out a file. */
     public static final Duration PHP_TIME = Duration.ofSeconds(5);
     /** For Magento to name its indexers: a cold start takes seconds, and longer on a machine under load. */

@@ -1,6 +1,9 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.FileContent.Unreadable;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.FileContent.Unreadable;
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

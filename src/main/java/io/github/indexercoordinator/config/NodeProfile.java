@@ -45,9 +45,9 @@ public record NodeProfile(String name, Set<String> handlers) {
 
     /** The configuration's warnings, except for those that this node's handlers resolve. */
     public List<String> warningsOf(Configuration configuration) {
+        List<String> resolved = Warning.in(configuration, Warning.Kind.MISSING_HANDLER, handlers::contains);
         return configuration.warnings().stream()
-                .filter(warning ->
-                        handlers.stream().map(JobWarnings::missingHandler).noneMatch(warning::contains))
+                .filter(warning -> !resolved.contains(warning))
                 .toList();
     }
 

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.FileContent.Unreadable;
+import io.github.indexercoordinator.config.host.FileContent;
+import io.github.indexercoordinator.config.host.FileContent.Unreadable;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.YamlParser;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.DateTimeException;

@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.YamlValues.ScalarReading;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -24,12 +27,6 @@ record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
     @FunctionalInterface
     interface Reading<T> {
         T read(Given given) throws UnfitException;
-    }
-
-    /** Makes a value of one word. */
-    @FunctionalInterface
-    interface ScalarReading<T> {
-        T read(String text) throws UnfitException;
     }
 
     T read(Given given) throws UnfitException {

@@ -1,5 +1,11 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.CommandSpelling;
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.YamlParser;
+import io.github.indexercoordinator.config.yaml.YamlValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +54,7 @@ final class YamlSource {
     }
 
     private YamlValues values(String path) {
-        return new YamlValues(document.file(), text -> substitution.apply(path, text));
+        return new YamlValues(document.file(), text -> substitution.apply(path, text), Types::quote);
     }
 
     private void section(Node node, String schemaPath, String path) {
@@ -138,7 +144,7 @@ final class YamlSource {
         } else if (Schema.isSection(schemaPath)) {
             section(node, schemaPath, path);
         } else {
-            faults.add(place, path, "unknown key; " + proposal(name, section, path));
+            faults.add(place, path, "unknown key; " + proposal(name, section, faults.asWritten(path)));
         }
     }
 
@@ -176,7 +182,13 @@ final class YamlSource {
     }
 
     private void checkSpelling(Node command, String path, Place place) {
-        CommandSpelling.warning(command, fileLines).ifPresent(warning -> faults.warn(place, path, warning));
+        CommandSpelling.correction(command, fileLines).ifPresent(found -> {
+            String message = found.causes() + "; if that is not intended, write command: ";
+            faults.warn(
+                    place,
+                    path,
+                    new Warning(Warning.Kind.OTHER, path, message, found.toYaml(Redactor::writtenCommand)));
+        });
     }
 
     /** Reports unset variables and returns whether there are none. */
@@ -193,7 +205,7 @@ final class YamlSource {
             if (purpose.needs(key)) {
                 faults.add(place, path, message);
             } else {
-                faults.warn(place, path, message);
+                faults.warn(place, path, new Warning(Warning.Kind.UNSET_VARIABLE, path, message, ""));
             }
         }
         return unset.isEmpty();

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.guard;
 
-import io.github.indexercoordinator.config.FileAccess;
+import io.github.indexercoordinator.config.host.FileAccess;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;

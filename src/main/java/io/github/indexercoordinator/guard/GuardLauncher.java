@@ -1,9 +1,10 @@
 package io.github.indexercoordinator.guard;
 
-import io.github.indexercoordinator.config.CallerLocale;
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.JarText;
-import io.github.indexercoordinator.config.NodeVariables;
+import io.github.indexercoordinator.config.host.CallerLocale;
+import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.JarText;
+import io.github.indexercoordinator.config.host.NodeVariables;
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
 import io.github.indexercoordinator.time.BootClock;
 import java.io.IOException;
@@ -45,7 +46,12 @@ public final class GuardLauncher implements CommandLauncher {
     private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
 
     private final ThreadPoolExecutor turns = new ThreadPoolExecutor(
-            STARTS_AT_ONCE, STARTS_AT_ONCE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), GuardLauncher::daemon);
+            STARTS_AT_ONCE,
+            STARTS_AT_ONCE,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            new DaemonThreads("guard"));
     private final GuardTools tools;
     private final RunCgroups cgroups;
     private final Path proc;
@@ -57,7 +63,7 @@ public final class GuardLauncher implements CommandLauncher {
         this.cgroups = cgroups;
         this.proc = proc;
         this.clock = clock;
-        this.threads = Executors.newCachedThreadPool(GuardLauncher::daemon);
+        this.threads = Executors.newCachedThreadPool(new DaemonThreads("guard"));
         turns.allowCoreThreadTimeOut(true);
     }
 
@@ -283,11 +289,5 @@ public final class GuardLauncher implements CommandLauncher {
         } catch (FileAccess.NoResponseException hung) {
             throw new CommandStartException(String.valueOf(hung.getMessage()), hung);
         }
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "guard");
-        thread.setDaemon(true);
-        return thread;
     }
 }

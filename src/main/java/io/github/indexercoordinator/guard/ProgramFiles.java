@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.guard;
 
-import io.github.indexercoordinator.config.FileAccess;
+import io.github.indexercoordinator.config.host.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

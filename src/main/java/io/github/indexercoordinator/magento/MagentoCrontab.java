@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.magento;
 
-import io.github.indexercoordinator.config.StrangersFile;
+import io.github.indexercoordinator.config.host.UntrustedFile;
 import io.github.indexercoordinator.magento.install.ModuleFolders;
 import io.github.indexercoordinator.magento.install.XmlFile;
 import java.io.IOException;
@@ -34,7 +34,7 @@ record MagentoCrontab(Path root) {
     private boolean canExcludeGroups() throws IOException {
         List<String> sources = new ArrayList<>();
         for (Path module : new ModuleFolders(root).with(COMMAND)) {
-            sources.add(StrangersFile.read(module.resolve(COMMAND)));
+            sources.add(UntrustedFile.read(module.resolve(COMMAND)));
         }
         sources.removeIf(source -> !source.contains("namespace Magento\\Cron\\"));
         return !sources.isEmpty() && sources.stream().allMatch(source -> source.contains("'exclude-group'"));

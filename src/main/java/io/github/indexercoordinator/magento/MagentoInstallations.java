@@ -1,13 +1,13 @@
 package io.github.indexercoordinator.magento;
 
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.FileContent;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Installations;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.config.StateFolder;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.FileContent;
+import io.github.indexercoordinator.config.host.StateFolder;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.magento.install.BoundedProcess;
 import io.github.indexercoordinator.magento.install.DeclaredIndexers;
 import io.github.indexercoordinator.magento.install.EnvPhp;

@@ -3,7 +3,8 @@ package io.github.indexercoordinator.node;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.NewFile;
+import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.NewFile;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.RunKind;
@@ -55,12 +56,8 @@ final class CrashMarker implements EventPublisher {
     private final Set<String> running = new ConcurrentSkipListSet<>();
     private final AtomicBoolean writePending = new AtomicBoolean();
     /** One thread keeps the writes in order, and is all that a hung disk can occupy. */
-    private final Executor writer =
-            new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "crash-marker");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final Executor writer = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), new DaemonThreads("crash-marker"));
 
     private volatile Optional<Problem> crash = Optional.empty();
 

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.node;
 
-import io.github.indexercoordinator.config.HostName;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
-import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.config.host.HostName;
+import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;

@@ -4,7 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Secret;
-import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.indexer.Canceller;
 import io.github.indexercoordinator.indexer.Revoker;
 import io.github.indexercoordinator.lock.LockOperations;

@@ -2,10 +2,10 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.magento.MagentoModule;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -22,18 +23,12 @@ final class Rediscovery extends VerticleBase {
             1,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(1),
-            Rediscovery::daemon,
+            new DaemonThreads("discovery"),
             new ThreadPoolExecutor.DiscardPolicy());
 
     Rediscovery(Reloader reloader, ConfigurationLoader loader) {
         this.reloader = reloader;
         this.loader = loader;
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "discovery");
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

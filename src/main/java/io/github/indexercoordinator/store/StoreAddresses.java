@@ -6,7 +6,7 @@ import io.github.indexercoordinator.config.MysqlSettings;
 import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.config.RedisSettings.Sentinel;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
-import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.store.link.AnyRedis;
 import io.github.indexercoordinator.store.link.ClusterSlot;
 import io.github.indexercoordinator.store.link.MysqlAddress;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.testing.CommandScript;
 import io.github.indexercoordinator.testing.CommandScript.Answer;
 import io.github.indexercoordinator.testing.Eventually;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.config.ConfigurationException;
-import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.magento.watch.ShopMonitor;
 import io.github.indexercoordinator.testing.LogCapture;
 import io.vertx.core.Vertx;

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Random;

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.config;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.nio.file.Path;
 import java.util.Map;
 

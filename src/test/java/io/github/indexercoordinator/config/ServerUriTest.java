@@ -2,6 +2,9 @@ package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import io.github.indexercoordinator.store.link.RedisAddress;
 import java.time.Duration;
 import java.util.List;

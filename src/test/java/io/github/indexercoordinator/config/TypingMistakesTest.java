@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.yaml.SeparatorTabs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

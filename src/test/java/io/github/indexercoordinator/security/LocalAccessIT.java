@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.security.Installation.Form;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import java.io.File;

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.testing;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.ThisUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.text.HolderText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.Warning;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -37,9 +38,9 @@ import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code exec} from the connection to the exit code. Used on the command's event loop. */
@@ -126,13 +127,8 @@ public final class ExecSession implements Exec.Workload {
                         hints));
         pings = new PingVerticle(
                 new LiveConfiguration(configuration), servers.stores().operations());
-        pingWarnings = configuration.warnings().stream()
-                .filter(warning -> Stream.of(
-                                "indexers." + order.target().primary(),
-                                "jobs." + order.target().primary(),
-                                "defaults")
-                        .anyMatch(section -> warning.contains(" " + section + ".ping: ")))
-                .toList();
+        Set<String> pingKeys = Set.of("indexers." + order.target().primary() + ".ping", "defaults.ping");
+        pingWarnings = Warning.in(configuration, Warning.Kind.UNSET_VARIABLE, pingKeys::contains);
     }
 
     /** Fails with a {@link CommandFailure} if the command cannot be started, or its exit cannot be confirmed. */

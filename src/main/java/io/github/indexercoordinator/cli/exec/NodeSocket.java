@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli.exec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -28,9 +29,7 @@ final class NodeSocket implements AutoCloseable {
 
     NodeSocket(Path socket) throws IOException {
         channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
-        Thread reader = new Thread(this::read, "node-socket");
-        reader.setDaemon(true);
-        reader.start();
+        DaemonThreads.start("node-socket", this::read);
     }
 
     /** Splits only at line feeds, because the line with the guard contains carriage returns. */

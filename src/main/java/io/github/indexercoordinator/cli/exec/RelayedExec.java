@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli.exec;
 
 import io.github.indexercoordinator.cli.client.CommandLoop;
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.RelayedGuard;
@@ -21,9 +22,7 @@ record RelayedExec(BootClock clock, CommandLoop loop) {
     GuardedProcess attach(String owner, GuardTerm first, Consumer<String> signals) {
         RelayedGuard guard = new RelayedGuard(System.out::println, clock);
         guard.attach(owner, first, signals);
-        Thread reader = new Thread(() -> read(guard), "relay");
-        reader.setDaemon(true);
-        reader.start();
+        DaemonThreads.start("relay", () -> read(guard));
         return guard;
     }
 

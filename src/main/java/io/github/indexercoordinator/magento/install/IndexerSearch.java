@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.magento.install;
 
-import io.github.indexercoordinator.config.FileContent;
 import io.github.indexercoordinator.config.Installation;
-import io.github.indexercoordinator.config.NewFile;
-import io.github.indexercoordinator.config.StrangersFile;
+import io.github.indexercoordinator.config.host.FileContent;
+import io.github.indexercoordinator.config.host.NewFile;
+import io.github.indexercoordinator.config.host.UntrustedFile;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -152,7 +152,7 @@ public record IndexerSearch(
         /** What is kept; empty if it is nothing that can be used. */
         static Optional<LastFound> read(Path file) {
             try {
-                JsonObject json = new JsonObject(StrangersFile.read(file));
+                JsonObject json = new JsonObject(UntrustedFile.read(file));
                 List<String> ids = json.getJsonArray("ids").stream()
                         .map(String.class::cast)
                         .toList();

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.magento.install;
 
-import io.github.indexercoordinator.config.FileContent;
-import io.github.indexercoordinator.config.StrangersFile;
+import io.github.indexercoordinator.config.host.FileContent;
+import io.github.indexercoordinator.config.host.UntrustedFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ public record ModuleFolders(Path root) {
         Path list = root.resolve("vendor/composer/autoload_files.php");
         List<Path> folders = new ArrayList<>();
         if (Files.isRegularFile(list) || FileContent.isDenied(list)) {
-            Matcher file = REGISTERED.matcher(StrangersFile.read(list));
+            Matcher file = REGISTERED.matcher(UntrustedFile.read(list));
             while (file.find()) {
                 Path base = file.group(1).equals("$vendorDir") ? root.resolve("vendor") : root;
                 folders.add(base.resolve(file.group(2).substring(1)));

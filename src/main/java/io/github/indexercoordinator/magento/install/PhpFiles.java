@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
-import io.github.indexercoordinator.config.StrangersFile;
+import io.github.indexercoordinator.config.host.UntrustedFile;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -59,6 +59,6 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
 
     /** What stands in it plainly; executes nothing. */
     public PhpArray plain(Path file) throws IOException {
-        return PhpArrayReader.read(StrangersFile.read(file));
+        return PhpArrayReader.read(UntrustedFile.read(file));
     }
 }

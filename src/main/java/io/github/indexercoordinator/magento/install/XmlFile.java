@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
-import io.github.indexercoordinator.config.StrangersFile;
+import io.github.indexercoordinator.config.host.UntrustedFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ public final class XmlFile {
     public static Element root(Path file) throws IOException {
         try {
             return builder()
-                    .parse(new ByteArrayInputStream(StrangersFile.bytes(file)))
+                    .parse(new ByteArrayInputStream(UntrustedFile.bytes(file)))
                     .getDocumentElement();
         } catch (SAXException e) {
             throw new IOException(file + " is not valid Magento XML: " + e.getMessage(), e);

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.magento.plan;
 
-import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.JarText;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.JarText;
 import io.vertx.core.Future;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
-import io.github.indexercoordinator.config.FileAccess;
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.install.ShopDatabase;

@@ -2,9 +2,10 @@ package io.github.indexercoordinator.monitor.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.indexercoordinator.config.CallerLocale;
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.NodeVariables;
+import io.github.indexercoordinator.config.host.CallerLocale;
+import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.NodeVariables;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -30,17 +31,13 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
     Future<Void> send(JsonObject message) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         // A thread of its own: a program that does not read its input must not occupy one of the node's workers.
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        run(message, result);
-                    } catch (IOException | InterruptedException | RuntimeException e) {
-                        result.completeExceptionally(e);
-                    }
-                },
-                "notify-command");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("notify-command", () -> {
+            try {
+                run(message, result);
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
         return Future.fromCompletionStage(result, vertx.getOrCreateContext());
     }
 
@@ -73,26 +70,22 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
     /** Reads everything, so that the program never blocks on a full pipe, and keeps only the end. */
     private CompletableFuture<String> lastLineOf(Reader stream) {
         CompletableFuture<String> line = new CompletableFuture<>();
-        Thread reader = new Thread(
-                () -> {
-                    StringBuilder end = new StringBuilder();
-                    char[] chunk = new char[MAX_ERROR_LENGTH];
-                    try (stream) {
-                        for (int count = stream.read(chunk); count >= 0; count = stream.read(chunk)) {
-                            end.append(chunk, 0, count).delete(0, Math.max(0, end.length() - MAX_ERROR_LENGTH));
-                        }
-                    } catch (IOException closed) {
-                        // The program was killed, and the timeout is its error.
-                    }
-                    // The start of a longer line is missing, and with it what identifies a secret there.
-                    String text = end.length() < MAX_ERROR_LENGTH
-                            ? end.toString()
-                            : end.toString().replaceFirst(".*", "");
-                    line.complete(mask.apply(text.strip().lines().reduce("", (earlier, later) -> later)));
-                },
-                "notify-command-error");
-        reader.setDaemon(true);
-        reader.start();
+        DaemonThreads.start("notify-command-error", () -> {
+            StringBuilder end = new StringBuilder();
+            char[] chunk = new char[MAX_ERROR_LENGTH];
+            try (stream) {
+                for (int count = stream.read(chunk); count >= 0; count = stream.read(chunk)) {
+                    end.append(chunk, 0, count).delete(0, Math.max(0, end.length() - MAX_ERROR_LENGTH));
+                }
+            } catch (IOException closed) {
+                // The program was killed, and the timeout is its error.
+            }
+            // The start of a longer line is missing, and with it what identifies a secret there.
+            String text = end.length() < MAX_ERROR_LENGTH
+                    ? end.toString()
+                    : end.toString().replaceFirst(".*", "");
+            line.complete(mask.apply(text.strip().lines().reduce("", (earlier, later) -> later)));
+        });
         return line;
     }
 }

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.monitor.notify;
 
-import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import io.github.indexercoordinator.config.ServerUri;
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.store.link.FailureText;
 import io.github.indexercoordinator.store.link.TrustedCertificates;
 import io.vertx.core.Future;

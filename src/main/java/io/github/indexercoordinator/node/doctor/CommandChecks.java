@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.node.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.FileContent;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
-import io.github.indexercoordinator.config.ShellLine;
+import io.github.indexercoordinator.config.command.ShellLine;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.guard.ProgramFiles;
 import java.io.IOException;

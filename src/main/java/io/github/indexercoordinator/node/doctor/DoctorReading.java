@@ -3,7 +3,7 @@ package io.github.indexercoordinator.node.doctor;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
-import io.github.indexercoordinator.config.Version;
+import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.magento.MagentoModule;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.config.JarText;
+import io.github.indexercoordinator.config.host.JarText;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.config.UnfitException;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.config.JarText;
+import io.github.indexercoordinator.config.host.JarText;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;

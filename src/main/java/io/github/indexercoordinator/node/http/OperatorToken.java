@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.NewFile;
 import io.github.indexercoordinator.config.OperatorGroup;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.NewFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

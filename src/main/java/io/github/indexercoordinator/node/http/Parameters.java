@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Durations;
-import io.github.indexercoordinator.config.UnfitException;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;

@@ -3,7 +3,7 @@ package io.github.indexercoordinator.node.http;
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.config.UnfitException;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.Pause;

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.config.UnfitException;
+import io.github.indexercoordinator.config.yaml.UnfitException;
 import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.fleet.Silences;
 import io.github.indexercoordinator.monitor.poll.FleetMonitor;

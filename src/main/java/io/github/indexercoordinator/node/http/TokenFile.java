@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.NewFile;
 import io.github.indexercoordinator.config.Secret;
-import io.github.indexercoordinator.config.StateFolder;
-import io.github.indexercoordinator.config.StrangersFile;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.NewFile;
+import io.github.indexercoordinator.config.host.StateFolder;
+import io.github.indexercoordinator.config.host.ThisUser;
+import io.github.indexercoordinator.config.host.UntrustedFile;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ public final class TokenFile {
             throw new IOException(
                     file + " is accessible to other users; delete it, and the node creates a new one at startup");
         }
-        Secret token = new Secret(StrangersFile.read(file).strip());
+        Secret token = new Secret(UntrustedFile.read(file).strip());
         if (!token.present()) {
             throw new IOException(file + " is empty; delete it, and the node creates a new one at startup");
         }

@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.node.socket;
 
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
-import io.github.indexercoordinator.config.FileAccess;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.OperatorGroup;
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.indexer.LockTarget;

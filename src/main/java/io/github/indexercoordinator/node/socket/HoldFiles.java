@@ -2,8 +2,8 @@ package io.github.indexercoordinator.node.socket;
 
 import static java.util.Objects.requireNonNull;
 
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.NewFile;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.NewFile;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
-import io.github.indexercoordinator.config.FileAccess;
+import io.github.indexercoordinator.config.host.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

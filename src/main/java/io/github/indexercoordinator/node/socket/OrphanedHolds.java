@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
-import io.github.indexercoordinator.config.FileAccess;
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.node.socket.Lifelines.Liveness;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;

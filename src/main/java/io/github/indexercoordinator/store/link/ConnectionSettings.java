@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
-import io.github.indexercoordinator.config.FileAccess;
-import io.github.indexercoordinator.config.FileContent;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.FileContent;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.store.link;
 
-import io.github.indexercoordinator.config.FileContent;
+import io.github.indexercoordinator.config.host.FileContent;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.util.List;

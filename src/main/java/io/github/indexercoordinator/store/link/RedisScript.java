@@ -2,7 +2,7 @@ package io.github.indexercoordinator.store.link;
 
 import com.google.errorprone.annotations.Immutable;
 import io.github.indexercoordinator.config.Digest;
-import io.github.indexercoordinator.config.JarText;
+import io.github.indexercoordinator.config.host.JarText;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.store.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.indexercoordinator.config.FileContent;
+import io.github.indexercoordinator.config.host.FileContent;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.TrustOptions;

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.store.mysql;
 
-import io.github.indexercoordinator.config.JarText;
+import io.github.indexercoordinator.config.host.JarText;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.vertx.core.buffer.Buffer;

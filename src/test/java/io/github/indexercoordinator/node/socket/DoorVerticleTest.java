@@ -12,7 +12,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Secret;
-import io.github.indexercoordinator.config.ThisUser;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;

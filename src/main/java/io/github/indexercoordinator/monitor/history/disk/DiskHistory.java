@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.OutputSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Sizes;
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.TimeText;
@@ -59,7 +60,7 @@ public final class DiskHistory implements History {
             1,
             TimeUnit.MINUTES,
             new ArrayBlockingQueue<>(Limits.HISTORY_WAITING),
-            RunRecorder.daemon("run-reader"),
+            new DaemonThreads("run-reader"),
             new ThreadPoolExecutor.DiscardPolicy());
 
     /** @param recorder empty in a command, which reads the files of another process */

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.history.disk;
 
 import io.github.indexercoordinator.config.Configuration.OutputSettings;
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
@@ -29,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -60,7 +60,8 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     private final EventJson json;
     private final InstantSource clock;
     private final RunFiles files;
-    private final ScheduledThreadPoolExecutor writer = new ScheduledThreadPoolExecutor(1, daemon("run-writer"));
+    private final ScheduledThreadPoolExecutor writer =
+            new ScheduledThreadPoolExecutor(1, new DaemonThreads("run-writer"));
     private final AtomicLong buffered = new AtomicLong();
     private final AtomicInteger backlog = new AtomicInteger();
     private final AtomicLong sequence = new AtomicLong();
@@ -83,14 +84,6 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         files = new RunFiles(root, settings, clock, freeSpace);
         writer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    }
-
-    static ThreadFactory daemon(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 
     /** Applies the retention limits in the background, now and then periodically. */

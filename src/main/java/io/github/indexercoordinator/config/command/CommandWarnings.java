@@ -1,12 +1,19 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.command;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** Recognizes crontab lines that break when they become a job's {@code command}, and says what to do instead. */
-final class CommandWarnings {
+/**
+ * Recognizes crontab lines that break when they become a job's {@code command}, and says what to do instead.
+ *
+ * @param defaultChildWait the value of {@code waitForChildren}, unless the operator has chosen it
+ * @param quote makes a word safe to show in a warning
+ */
+public record CommandWarnings(
+        List<Integer> successCodes, Optional<String> defaultChildWait, UnaryOperator<String> quote) {
     private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
 
@@ -28,9 +35,7 @@ final class CommandWarnings {
     /** These programs pass their arguments to a shell. */
     private static final Pattern REMOTE_SHELL = Pattern.compile("ssh|scp|su|runuser");
 
-    private CommandWarnings() {}
-
-    static List<String> of(List<String> command, JobPolicy policy) {
+    public List<String> of(List<String> command) {
         Optional<String> line = ShellLine.in(command);
         List<List<String>> steps = line.map(ShellLine::commands).orElse(List.of(command));
         List<String> warnings = new ArrayList<>();
@@ -41,19 +46,15 @@ final class CommandWarnings {
             warnings.add("flock excludes only processes on one server, and the job can run on any; remove it, and give"
                     + " jobs that shared a lock file the same group" + GUIDE);
         }
-        if (steps.size() > 1
-                && isGrepFilter(steps.get(steps.size() - 1))
-                && !policy.successCodes().contains(1)) {
+        if (steps.size() > 1 && isGrepFilter(steps.get(steps.size() - 1)) && !successCodes.contains(1)) {
             warnings.add("the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
                     + " prints something succeeds; remove grep, or set successCodes: [0, 1]" + GUIDE);
         }
-        // Any other value shows that the operator has considered the child processes.
-        if (policy.waitForChildren().equals(JobPolicy.DEFAULT.waitForChildren())
+        if (defaultChildWait.isPresent()
                 && line.filter(ShellLine::endsInBackground).isPresent()) {
-            warnings.add(
-                    "the work that & starts in the background is killed " + Durations.show(policy.waitForChildren())
-                            + " after the shell exits; remove the &, add wait after it, or set waitForChildren"
-                            + " to the longest time that the work may take" + GUIDE);
+            warnings.add("the work that & starts in the background is killed " + defaultChildWait.get()
+                    + " after the shell exits; remove the &, add wait after it, or set waitForChildren"
+                    + " to the longest time that the work may take" + GUIDE);
         }
         if (line.filter(SCHEDULE.asPredicate()).isPresent()) {
             warnings.add("starts with the times of a crontab line; move them to schedule");
@@ -106,13 +107,13 @@ final class CommandWarnings {
     }
 
     /** The first argument that only a shell would interpret, but that no shell gets to see. */
-    private static Optional<String> unusedShellSyntax(List<String> command, Optional<String> line) {
+    private Optional<String> unusedShellSyntax(List<String> command, Optional<String> line) {
         Optional<String> operator = first(command, OPERATOR);
         if (operator.isPresent()) {
-            return Optional.of(Types.quote(operator.get()) + " is passed as an ordinary argument" + USE_SHELL);
+            return Optional.of(quote.apply(operator.get()) + " is passed as an ordinary argument" + USE_SHELL);
         }
         if (LINE_AS_PROGRAM.matcher(command.get(0)).matches()) {
-            return Optional.of(Types.quote(command.get(0)) + " is taken as the name of a program" + USE_SHELL);
+            return Optional.of(quote.apply(command.get(0)) + " is taken as the name of a program" + USE_SHELL);
         }
         if (line.isPresent()
                 || command.stream().map(CommandWarnings::program).anyMatch(REMOTE_SHELL.asMatchPredicate())) {

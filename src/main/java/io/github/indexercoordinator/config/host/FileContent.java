@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +21,7 @@ public final class FileContent {
     public static final class Unreadable extends IOException {
         private static final long serialVersionUID = 1L;
 
-        Unreadable(Path file, String why) {
+        public Unreadable(Path file, String why) {
             super(file + " " + why);
         }
 
@@ -29,13 +29,13 @@ public final class FileContent {
             super(hung.getMessage());
         }
 
-        static Unreadable of(Path file) {
+        public static Unreadable of(Path file) {
             return new Unreadable(file, reason(file));
         }
     }
 
     /** Why a file cannot be read, as the end of a sentence. */
-    static String reason(Path file) {
+    public static String reason(Path file) {
         if (Files.isDirectory(file)) {
             return "is a directory, not a file";
         }
@@ -75,7 +75,7 @@ public final class FileContent {
     }
 
     /** Decodes UTF-8, or UTF-16 with a byte order mark as Windows tools write it. The mark is dropped. */
-    static String decode(byte[] bytes) throws CharacterCodingException {
+    public static String decode(byte[] bytes) throws CharacterCodingException {
         int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
         Charset charset = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString().replaceFirst("^\\x{FEFF}+", "");

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.yaml;
 
 import java.util.BitSet;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;

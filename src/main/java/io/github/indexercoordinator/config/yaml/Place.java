@@ -1,26 +1,26 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.yaml;
 
 import java.nio.file.Path;
 
 /** Where something was written: a file, one of its lines, or an environment variable. Sorts files by name and line, and variables last. */
-record Place(String name, int line) implements Comparable<Place> {
+public record Place(String name, int line) implements Comparable<Place> {
     private static final int WHOLE_FILE = 0;
     private static final int VARIABLE = Integer.MAX_VALUE;
 
-    static Place file(Path file) {
+    public static Place file(Path file) {
         return new Place(file.toString(), WHOLE_FILE);
     }
 
-    static Place variable(String name) {
+    public static Place variable(String name) {
         return new Place(name, VARIABLE);
     }
 
     /** A line of this file, counted from 1. */
-    Place atLine(int number) {
+    public Place atLine(int number) {
         return isVariable() ? this : new Place(name, number);
     }
 
-    boolean isVariable() {
+    public boolean isVariable() {
         return line == VARIABLE;
     }
 

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.command;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,14 @@ public final class ShellLine {
             "[.]|alias|case|cd|command|eval|exec|exit|export|for|getopts|hash|if|read|readonly|set|shift|time|trap|type"
                     + "|ulimit|umask|unset|until|wait|while");
 
+    private static final Pattern PROGRAM = Pattern.compile("[\\p{L}\\w./{}+@:-]+");
+
     private ShellLine() {}
+
+    /** A program's name alone runs without a shell. */
+    public static boolean isShellLine(String text) {
+        return !text.isBlank() && !PROGRAM.matcher(text).matches();
+    }
 
     /** The program that a job's shell line starts first, if only its name decides which file that is. */
     public static Optional<String> firstProgram(List<String> command) {

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,11 +29,7 @@ public final class FileAccess {
     /** Leaves a busy file server time to respond. */
     public static final Duration LIMIT = Duration.ofSeconds(10);
 
-    private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "file-access");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final Executor THREADS = Executors.newCachedThreadPool(new DaemonThreads("file-access"));
 
     /** The accesses that await a response, by name, the oldest first. */
     private static final Map<String, List<Attempt>> PENDING = new HashMap<>();

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -6,19 +6,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads files that another user may have made: as root one would otherwise wait for ever for a pipe in a file's place. */
-public final class StrangersFile {
-    private StrangersFile() {}
+/** Reads files that another user controls, and may have replaced by a pipe or a huge file. */
+public final class UntrustedFile {
+    public static final int MAX_BYTES = 4 << 20;
 
-    /** Its text; throws as {@link #bytes}. */
+    private UntrustedFile() {}
+
+    /** Reads UTF-8 text, within the limits of {@link #bytes}. */
     public static String read(Path file) throws IOException {
         return new String(bytes(file), StandardCharsets.UTF_8);
     }
 
     /**
-     * What is in it.
+     * Reads the whole file.
      *
-     * @throws IOException if it cannot be read, is not a regular file, or too large for one; names it
+     * @throws IOException if it cannot be read, is not a regular file, or is too large
      */
     public static byte[] bytes(Path file) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -26,11 +28,10 @@ public final class StrangersFile {
         }
         try (InputStream in = Files.newInputStream(file)) {
             long size = Files.size(file);
-            if (size > Limits.FILE_BYTES) {
+            if (size > MAX_BYTES) {
                 throw new IOException(file + " is larger than 4 MiB");
             }
-            // No more than it has: a link to the kernel's log leads to an ordinary file of no length, and one would
-            // wait for its next line.
+            // The kernel's log is a regular file of size 0, and reading more would block.
             return in.readNBytes((int) size);
         }
     }

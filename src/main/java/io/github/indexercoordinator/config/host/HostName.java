@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +23,7 @@ public final class HostName {
         }
     }
 
-    static String asNode(String hostName) {
+    public static String asNode(String hostName) {
         String name = hostName.replaceAll("[^A-Za-z0-9._-]", "-");
         return name.isEmpty() ? "localhost" : name.substring(0, Math.min(LONGEST, name.length()));
     }

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.yaml;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -16,14 +17,25 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** YAML's nodes as given values, references to the environment replaced. */
-record YamlValues(Place file, ValueType.ScalarReading<String> substitution) {
+/**
+ * Converts YAML nodes to {@link Given} values.
+ *
+ * @param substitution replaces the references to environment variables in a text
+ * @param quote makes a text safe to show in an error
+ */
+public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOperator<String> quote) {
+    /** Converts the text of a scalar. */
+    @FunctionalInterface
+    public interface ScalarReading<T> {
+        T read(String text) throws UnfitException;
+    }
+
     /** Also ends the descent into an alias that contains itself. */
     private static final int MAX_DEPTH = 3;
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
-    Given of(Place place, Node node) throws UnfitException {
+    public Given of(Place place, Node node) throws UnfitException {
         if (node instanceof SequenceNode sequence) {
             return new Given.Items(place, items(sequence));
         }
@@ -34,7 +46,7 @@ record YamlValues(Place file, ValueType.ScalarReading<String> substitution) {
     }
 
     /** A value with nested lists and maps. */
-    Given tree(Node node) throws UnfitException {
+    public Given tree(Node node) throws UnfitException {
         return tree(node, MAX_DEPTH);
     }
 
@@ -63,7 +75,7 @@ record YamlValues(Place file, ValueType.ScalarReading<String> substitution) {
     }
 
     /** A map's own entries, then those of its merge keys that no earlier entry overrides. */
-    List<NodeTuple> merged(MappingNode mapping) throws UnfitException {
+    public List<NodeTuple> merged(MappingNode mapping) throws UnfitException {
         List<NodeTuple> entries = new ArrayList<>();
         merge(mapping, entries, new HashSet<>());
         return entries;
@@ -98,13 +110,13 @@ record YamlValues(Place file, ValueType.ScalarReading<String> substitution) {
         return entry.getKeyNode() instanceof ScalarNode key ? key.getValue() : "";
     }
 
-    private static <T> void putOnce(Map<String, T> entries, String name, T value) throws UnfitException {
+    private <T> void putOnce(Map<String, T> entries, String name, T value) throws UnfitException {
         if (entries.putIfAbsent(name, value) != null) {
-            throw new UnfitException(Types.quote(name) + " is given twice");
+            throw new UnfitException(quote.apply(name) + " is given twice");
         }
     }
 
-    static boolean isNull(Node node) {
+    public static boolean isNull(Node node) {
         return node instanceof ScalarNode scalar && isPlain(node) && NULLS.contains(scalar.getValue());
     }
 

@@ -1,10 +1,10 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.yaml;
 
 import java.util.List;
 import java.util.Map;
 
 /** A value as written, before its key gives it a type. */
-sealed interface Given {
+public sealed interface Given {
     Place place();
 
     record Scalar(Place place, String text) implements Given {}

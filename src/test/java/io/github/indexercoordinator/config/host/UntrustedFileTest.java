@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,25 +9,25 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StrangersFileTest {
+class UntrustedFileTest {
     @TempDir
     Path folder;
 
     @Test
     void itIsReadUpToALimit() throws IOException {
         Path file = folder.resolve("env.php");
-        Files.write(file, new byte[Limits.FILE_BYTES]);
-        assertEquals(Limits.FILE_BYTES, StrangersFile.read(file).length());
+        Files.write(file, new byte[UntrustedFile.MAX_BYTES]);
+        assertEquals(UntrustedFile.MAX_BYTES, UntrustedFile.read(file).length());
 
-        Files.write(file, new byte[Limits.FILE_BYTES + 1]);
-        assertThrows(IOException.class, () -> StrangersFile.read(file));
+        Files.write(file, new byte[UntrustedFile.MAX_BYTES + 1]);
+        assertThrows(IOException.class, () -> UntrustedFile.read(file));
     }
 
     @Test
     void aLinkToTheKernelHoldsNobodyUp() throws IOException {
         Path link = Files.createSymbolicLink(folder.resolve("env.php"), Path.of("/proc/self/status"));
 
-        assertEquals("", StrangersFile.read(link));
+        assertEquals("", UntrustedFile.read(link));
     }
 
     @Test
@@ -35,6 +35,6 @@ class StrangersFileTest {
         Path pipe = folder.resolve("env.php");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
 
-        assertThrows(IOException.class, () -> StrangersFile.read(pipe));
+        assertThrows(IOException.class, () -> UntrustedFile.read(pipe));
     }
 }

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.yaml;
 
 import java.io.StringReader;
 import java.util.regex.Matcher;
@@ -16,7 +16,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
 /** Parses YAML into nodes. Errors never quote the text, which may contain passwords. */
-final class YamlParser {
+public final class YamlParser {
     private static final Pattern QUOTES_A_VALUE =
             Pattern.compile("(?i)\\b(alias|anchor|tag)|cannot start any token|block scalar");
     /** The library's default of 50 is too low for many jobs that share one anchor. */
@@ -28,7 +28,7 @@ final class YamlParser {
     private YamlParser() {}
 
     /** The root node; a null scalar if the text is empty. */
-    static Node parse(String text, Place file) throws UnfitException {
+    public static Node parse(String text, Place file) throws UnfitException {
         try {
             return compose(SeparatorTabs.replace(text), file);
         } catch (MarkedYAMLException e) {
@@ -61,7 +61,7 @@ final class YamlParser {
         return file.atLine(text.substring(0, index).split("\n", -1).length);
     }
 
-    static Place place(Place file, @Nullable Mark mark) {
+    public static Place place(Place file, @Nullable Mark mark) {
         return mark == null ? file : file.atLine(mark.getLine() + 1);
     }
 

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 /** The environment variables that jobs and other programs must not inherit from a node. */
 public final class NodeVariables {

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.yaml;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,17 +8,17 @@ public final class UnfitException extends Exception {
 
     private final transient @Nullable Place place;
 
-    UnfitException(String message) {
+    public UnfitException(String message) {
         this(null, message);
     }
 
-    UnfitException(@Nullable Place place, String message) {
+    public UnfitException(@Nullable Place place, String message) {
         super(message);
         this.place = place;
     }
 
     /** The place of the invalid part of a value, if it is known. */
-    Place placeOr(Place whole) {
+    public Place placeOr(Place whole) {
         return place == null ? whole : place;
     }
 }

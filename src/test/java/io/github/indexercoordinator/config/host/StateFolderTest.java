@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.config;
+package io.github.indexercoordinator.config.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
