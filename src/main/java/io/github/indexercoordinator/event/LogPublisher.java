@@ -68,12 +68,17 @@ public final class LogPublisher implements EventPublisher {
         if (event instanceof Heartbeat) {
             return Level.DEBUG;
         }
+        if (event instanceof Skipped skip) {
+            return switch (skip.reason()) {
+                case UNAVAILABLE -> Level.WARN;
+                case HELD, DUPLICATE, PAUSED, DRAINING, GIVEN_UP, NOT_ELIGIBLE -> Level.INFO;
+            };
+        }
         boolean degraded = event instanceof LockLost
                 || event instanceof LockRevoked
                 || event instanceof StoreDown
                 || event instanceof TriggerRejected
-                || (event instanceof Released run && FAILURES.contains(run.outcome()))
-                || (event instanceof Skipped skip && skip.reason() == SkipReason.UNAVAILABLE);
+                || (event instanceof Released run && FAILURES.contains(run.outcome()));
         return degraded ? Level.WARN : Level.INFO;
     }
 }

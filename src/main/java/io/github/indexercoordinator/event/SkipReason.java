@@ -21,7 +21,10 @@ public enum SkipReason {
 
     /** Whether skipping was the intended result. Otherwise the trigger is lost unless another node accepts it. */
     public boolean deliberate() {
-        return this == HELD || this == DUPLICATE || this == PAUSED;
+        return switch (this) {
+            case HELD, DUPLICATE, PAUSED -> true;
+            case DRAINING, UNAVAILABLE, GIVEN_UP, NOT_ELIGIBLE -> false;
+        };
     }
 
     /** The name in events. */

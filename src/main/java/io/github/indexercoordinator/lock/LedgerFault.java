@@ -29,7 +29,7 @@ public record LedgerFault(Kind kind, String summary, String remedy) {
                 Kind.NEWER_FORMAT,
                 "the stored job state has format " + format + ", which is newer than the supported format "
                         + LedgerText.FORMAT,
-                "upgrade indexer-coordinator on this server; until then it does not run or change the job");
+                "upgrade the coordinator on this server; until then it does not run or change the job");
     }
 
     /** The summary and the remedy in one line. */

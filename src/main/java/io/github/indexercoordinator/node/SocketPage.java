@@ -7,6 +7,7 @@ import io.github.indexercoordinator.monitor.status.JobOutputs;
 import io.github.indexercoordinator.monitor.status.NodeStatus;
 import io.github.indexercoordinator.monitor.status.StatusReport;
 import io.github.indexercoordinator.monitor.status.StatusText;
+import io.github.indexercoordinator.node.socket.RequestError;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -35,7 +36,8 @@ record SocketPage(NodeStatus node, Redactor redactor, Vertx vertx) implements Ho
         KnownJobs known = new KnownJobs(report.jobNames());
         for (String name : named) {
             if (!known.contains(name)) {
-                return Future.failedFuture(known.unknownJobError(name).replaceFirst("indexer", "job"));
+                return Future.failedFuture(
+                        new RequestError(RequestError.Kind.USAGE, "unknown job " + known.quotedWithHint(name)));
             }
         }
         return outputs.of(report, named).map(found -> {

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlSessions;
@@ -210,8 +211,7 @@ public final class StoreConnections {
     public Future<Void> checkLibraries() {
         for (Future<Void> attempt : firstAttempts()) {
             if (attempt.cause() instanceof LinkFailure failure && failure.isLinkageError()) {
-                return Future.failedFuture(
-                        new IllegalStateException(failure.getMessage() + "; " + LinkFailure.LINKAGE_ADVICE));
+                return Future.failedFuture(new IllegalStateException(failure.getMessage() + "; " + LinkAdvice.LINKAGE));
             }
         }
         return Future.succeededFuture();

@@ -5,7 +5,6 @@ import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkListener;
-import io.github.indexercoordinator.store.mysql.MysqlLockStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
@@ -91,7 +90,13 @@ public final class StoreHealth {
         @Nullable
         Status before = stores.put(
                 store,
-                new Status(false, since, Optional.of(error), LinkAdvice.of(store.equals(MysqlLockStore.NAME), cause)));
+                new Status(
+                        false,
+                        since,
+                        Optional.of(error),
+                        Optional.of(cause)
+                                .filter(fault -> fault.kind() == LinkFailure.Kind.FAULT)
+                                .map(LinkAdvice.forStore(store)::on)));
         first(store).tryFail(cause);
         // The link logs a linkage error, which is no outage of the store.
         if ((before == null || before.isUp()) && !cause.isLinkageError()) {

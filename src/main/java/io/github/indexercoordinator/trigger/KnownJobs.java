@@ -40,10 +40,17 @@ public final class KnownJobs {
         return ids.get().contains(name);
     }
 
-    /** The error message for an unknown name, with a suggestion if a job has a similar name. */
+    /** The error message for an unknown name. */
     public String unknownJobError(String name) {
-        String hint = nearest(name).map("; did you mean \"%s\"?"::formatted).orElse("");
-        return UNKNOWN + PrintableText.excerpt(name) + "\"" + hint;
+        return UNKNOWN + quotedWithHint(name).substring(1);
+    }
+
+    /** An unknown name, with a suggestion if a job has a similar one. */
+    public String quotedWithHint(String name) {
+        return '"'
+                + PrintableText.excerpt(name)
+                + '"'
+                + nearest(name).map("; did you mean \"%s\"?"::formatted).orElse("");
     }
 
     /** The most similar job name, if at most a third of it differs. Ties are resolved alphabetically. */

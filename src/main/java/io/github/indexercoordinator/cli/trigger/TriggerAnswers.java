@@ -13,12 +13,13 @@ import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.trigger.RejectionSubject;
 import io.github.indexercoordinator.trigger.TriggerDecisions;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /** Collects the nodes' answers to a trigger for one job. One confirmation outweighs any number of refusals. */
 final class TriggerAnswers {
@@ -90,30 +91,43 @@ final class TriggerAnswers {
 
     /** The result if the trigger was skipped because of a pause or a run that it did not cause. */
     Optional<Verdict> skip() {
-        if (skippedAs(SkipReason.DUPLICATE)) {
-            return Optional.empty();
-        }
-        return Stream.of(SkipReason.HELD, SkipReason.PAUSED)
-                .flatMap(reason -> Stream.ofNullable(skips.get(reason)))
-                .findFirst()
-                .map(skipped -> Verdict.result(ExitCode.HELD, "skipped: " + EventText.whySkipped(skipped)));
+        return mostSignificant(SkipReason::deliberate).flatMap(TriggerAnswers::verdict);
     }
 
     /** Why no node accepted the trigger; empty if none refused it. */
     Optional<Verdict> refusal() {
-        if (skippedAs(SkipReason.GIVEN_UP)) {
-            return Optional.of(
-                    Verdict.refusal(ExitCode.RUN_FAILED, "given up: the run was interrupted and will not be repeated"));
-        }
-        return unavailable(SkipReason.UNAVAILABLE, "a lock store is unavailable or rejects writes")
-                .or(() -> unavailable(SkipReason.DRAINING, "the nodes that could run it are shutting down"))
-                .or(() -> rejection.map(error -> Verdict.refusal(ExitCode.USAGE, error)))
-                .or(() -> unavailable(SkipReason.NOT_ELIGIBLE, NodeProfile.NO_ELIGIBLE_NODE));
+        return mostSignificant(reason -> !reason.deliberate())
+                .filter(skipped -> skipped.reason() != SkipReason.NOT_ELIGIBLE || rejection.isEmpty())
+                .flatMap(TriggerAnswers::verdict)
+                .or(() -> rejection.map(error -> Verdict.refusal(ExitCode.USAGE, error)));
     }
 
-    private Optional<Verdict> unavailable(SkipReason reason, String cause) {
-        return skippedAs(reason)
-                ? Optional.of(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: " + cause))
-                : Optional.empty();
+    private Optional<Skipped> mostSignificant(Predicate<SkipReason> among) {
+        return skips.values().stream()
+                .filter(skipped -> among.test(skipped.reason()))
+                .max(Comparator.comparingInt(skipped -> switch (skipped.reason()) {
+                    case DUPLICATE, GIVEN_UP -> 3;
+                    case HELD, UNAVAILABLE -> 2;
+                    case PAUSED, DRAINING -> 1;
+                    case NOT_ELIGIBLE -> 0;
+                }));
+    }
+
+    private static Optional<Verdict> verdict(Skipped skipped) {
+        return switch (skipped.reason()) {
+            case DUPLICATE -> Optional.empty(); // The result of the earlier run counts.
+            case HELD, PAUSED ->
+                Optional.of(Verdict.result(ExitCode.HELD, "skipped: " + EventText.whySkipped(skipped)));
+            case GIVEN_UP ->
+                Optional.of(Verdict.refusal(
+                        ExitCode.RUN_FAILED, "given up: the run was interrupted and will not be repeated"));
+            case UNAVAILABLE -> notStarted("a lock store is unavailable or rejects writes");
+            case DRAINING -> notStarted("the nodes that could run it are shutting down");
+            case NOT_ELIGIBLE -> notStarted(NodeProfile.NO_ELIGIBLE_NODE);
+        };
+    }
+
+    private static Optional<Verdict> notStarted(String cause) {
+        return Optional.of(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: " + cause));
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.contention;
 
+import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.monitor.contention.Story.Begin;
 import io.github.indexercoordinator.monitor.contention.Story.Skip;
 import io.github.indexercoordinator.monitor.contention.Verdict.Kind;
@@ -39,7 +40,7 @@ final class HolderVanished {
 
     private static Optional<Verdict> givenUp(Story story) {
         List<Skip> given = story.skips().stream()
-                .filter(skip -> skip.reason().equals("given-up"))
+                .filter(skip -> skip.reason() == SkipReason.GIVEN_UP)
                 .toList();
         if (given.isEmpty()) {
             return Optional.empty();

@@ -126,7 +126,7 @@ final class Stories implements Consumer<JsonObject> {
         return new Skip(
                 skipped.at(),
                 node,
-                word(skipped.reason().label()),
+                skipped.reason(),
                 skipped.holder().map(this::word),
                 skipped.holderOwner()
                         .map(owner -> OwnerToken.revoked(owner) ? OwnerToken.REVOKED : OwnerToken.runId(owner)),

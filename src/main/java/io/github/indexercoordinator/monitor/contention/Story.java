@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.contention;
 
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.history.SkipCount;
 import io.vertx.core.json.JsonObject;
@@ -96,14 +97,14 @@ public record Story(
     public record Skip(
             Instant at,
             String node,
-            String reason,
+            SkipReason reason,
             Optional<String> holder,
             Optional<String> holdersRun,
             Optional<String> triggerId,
             Optional<Duration> intoRun) {
         /** Whether the lock was somebody's. */
         boolean held() {
-            return reason.equals("held");
+            return reason == SkipReason.HELD;
         }
 
         /** Whether that somebody was another program. */
@@ -118,12 +119,15 @@ public record Story(
 
         /** Whether the trigger came for a run that another had begun, or that had just been. */
         boolean covered() {
-            return held() || reason.equals("duplicate");
+            return switch (reason) {
+                case HELD, DUPLICATE -> true;
+                case PAUSED, DRAINING, UNAVAILABLE, GIVEN_UP, NOT_ELIGIBLE -> false;
+            };
         }
 
         /** Whether a trigger led to it: what is given up is told without one. */
         boolean triggered() {
-            return !reason.equals("given-up");
+            return reason != SkipReason.GIVEN_UP;
         }
     }
 }

@@ -58,9 +58,9 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
     private static Pair pair(Skip skip) {
         // As the counters do: a duplicate is nobody's fault.
         if (skip.held() && skip.revoked()) {
-            return new Pair(skip.node(), skip.reason(), Optional.of(REVOKED));
+            return new Pair(skip.node(), skip.reason().label(), Optional.of(REVOKED));
         }
-        return pair(skip.node(), skip.reason(), skip.holder());
+        return pair(skip.node(), skip.reason().label(), skip.holder());
     }
 
     private static Pair pair(SkipCount count) {

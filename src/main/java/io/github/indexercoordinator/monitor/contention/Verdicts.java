@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.contention;
 
+import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.monitor.contention.Story.End;
 import io.github.indexercoordinator.monitor.contention.Story.Skip;
 import io.github.indexercoordinator.monitor.contention.Verdict.Kind;
@@ -86,7 +87,7 @@ public final class Verdicts {
     /** Triggers came under a pause. */
     private static List<Verdict> paused(Evidence evidence) {
         long paused = evidence.story().skips().stream()
-                .filter(skip -> skip.reason().equals("paused"))
+                .filter(skip -> skip.reason() == SkipReason.PAUSED)
                 .count();
         return paused == 0
                 ? List.of()
@@ -137,7 +138,7 @@ public final class Verdicts {
     /** Nodes had no lock store to ask. */
     private static List<Verdict> noStore(Evidence evidence) {
         List<Skip> skips = evidence.story().skips().stream()
-                .filter(skip -> skip.reason().equals("unavailable"))
+                .filter(skip -> skip.reason() == SkipReason.UNAVAILABLE)
                 .toList();
         if (skips.isEmpty()) {
             return List.of();
@@ -170,7 +171,7 @@ public final class Verdicts {
     private static boolean tooSoon(Firing firing) {
         return !firing.served()
                 && firing.skips().stream()
-                        .anyMatch(skip -> skip.reason().equals("duplicate")
+                        .anyMatch(skip -> skip.reason() == SkipReason.DUPLICATE
                                 && skip.triggerId().isEmpty());
     }
 }

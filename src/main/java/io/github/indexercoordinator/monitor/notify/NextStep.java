@@ -11,20 +11,15 @@ import java.util.stream.Stream;
 
 /**
  * Rewrites a problem's remedy so that its commands work when a reader pastes them into a login shell, whose user cannot
- * control the service.
+ * control the service. A remedy therefore uses the program's name only in commands.
  *
  * @param user the user who can read the configuration; empty if the reader can, as a member of the operators' group
  * @param file the node's configuration file
  */
 record NextStep(String user, Path file) {
 
-    /** Tells a command from a sentence that mentions the product. */
-    private static final String SUBCOMMANDS =
-            "run|trigger|exec|reindex|status|runs|logs|watch|contention|pause|resume|cancel"
-                    + "|silence|release|forget|doctor|config|notify|magento|completion|help";
-
     private static final Pattern COMMAND =
-            Pattern.compile("systemctl [a-z]+ indexer-coordinator|indexer-coordinator(?= (?:" + SUBCOMMANDS + ")\\b)");
+            Pattern.compile("systemctl [a-z]+ indexer-coordinator|indexer-coordinator(?= [a-z])");
 
     static NextStep ofThisProcess(Configuration configuration) {
         return new NextStep(

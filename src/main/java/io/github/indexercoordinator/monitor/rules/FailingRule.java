@@ -110,7 +110,7 @@ final class FailingRule implements HealthRule {
 
     /** The end of a summary. Empty without a reason, which older versions do not record. */
     static String execResult(String reason, Duration duration) {
-        return reason.startsWith("exit code ") ? " with " + reason + " after " + TimeText.fine(duration) : "";
+        return reason.isEmpty() ? "" : " with " + reason + " after " + TimeText.fine(duration);
     }
 
     private static String cause(RunInfo last) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.doctor;
 
+import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.RedisVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,8 +8,6 @@ import java.util.Optional;
 
 /** What can be wrong with a Redis that answers. */
 public final class RedisChecks {
-    static final String GRANT =
-            "grant the missing permissions; docs/reference/redis.md has the complete ACL SETUSER command";
 
     private static final String REDIS = "redis";
 
@@ -85,8 +84,8 @@ public final class RedisChecks {
         String denied = "the user may not " + String.join(", ", refused);
         // HDEL only removes expired entries, and the ACL of the first release lacks it.
         return refused.stream().allMatch(command -> command.startsWith("HDEL "))
-                ? Finding.warning(REDIS, denied, GRANT)
-                : Finding.problem(REDIS, denied, GRANT);
+                ? Finding.warning(REDIS, denied, LinkAdvice.GRANT)
+                : Finding.problem(REDIS, denied, LinkAdvice.GRANT);
     }
 
     private static Optional<Finding> neighbours(RedisFacts facts) {

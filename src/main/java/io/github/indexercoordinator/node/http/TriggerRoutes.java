@@ -8,6 +8,7 @@ import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.trigger.ParsedTriggers;
 import io.github.indexercoordinator.trigger.RejectionPublisher;
 import io.github.indexercoordinator.trigger.Trigger;
+import io.github.indexercoordinator.trigger.TriggerDecisions;
 import io.github.indexercoordinator.trigger.TriggerParser;
 import io.github.indexercoordinator.trigger.TriggerRejection;
 import io.github.indexercoordinator.trigger.TriggerRejection.Cause;
@@ -22,6 +23,7 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -95,19 +97,25 @@ public record TriggerRoutes(
     }
 
     private static void decided(RoutingContext request, Trigger trigger, JsonObject decision) {
-        if (SkipReason.UNAVAILABLE.label().equals(decision.getString("reason"))) {
-            request.fail(new HttpException(
-                    503,
-                    "The job was not started: its lock stores are unavailable. See /api/status, and retry later."));
-        } else if ("skipped".equals(decision.getString("event"))
-                && SkipReason.DRAINING.label().equals(decision.getString("reason"))) {
-            request.fail(stopping());
-        } else if (SkipReason.NOT_ELIGIBLE.label().equals(decision.getString("reason"))) {
-            request.fail(new HttpException(503, "The job was not started: " + NodeProfile.NO_ELIGIBLE_NODE + "."));
-        } else {
-            boolean wanted = !request.queryParam("decision").isEmpty();
-            accepted(request, wanted ? answer(trigger).put("decision", decision) : answer(trigger));
-        }
+        boolean wanted = !request.queryParam("decision").isEmpty();
+        TriggerDecisions.skipReason(decision)
+                .flatMap(TriggerRoutes::refusal)
+                .ifPresentOrElse(
+                        request::fail,
+                        () -> accepted(request, wanted ? answer(trigger).put("decision", decision) : answer(trigger)));
+    }
+
+    private static Optional<HttpException> refusal(SkipReason reason) {
+        return switch (reason) {
+            case UNAVAILABLE -> notStarted("its lock stores are unavailable. See /api/status, and retry later");
+            case NOT_ELIGIBLE -> notStarted(NodeProfile.NO_ELIGIBLE_NODE);
+            case DRAINING -> Optional.of(stopping());
+            case HELD, DUPLICATE, PAUSED, GIVEN_UP -> Optional.empty();
+        };
+    }
+
+    private static Optional<HttpException> notStarted(String why) {
+        return Optional.of(new HttpException(503, "The job was not started: " + why + "."));
     }
 
     private static JsonObject answer(Trigger trigger) {

@@ -237,7 +237,7 @@ public final class DoorVerticle extends VerticleBase {
     IndexerSettings indexer(String name) {
         IndexerSettings settings = configuration.jobs().get(name);
         if (settings == null) {
-            throw new IllegalArgumentException(known.unknownJobError(name));
+            throw new RequestError(RequestError.Kind.USAGE, known.unknownJobError(name));
         }
         return settings;
     }

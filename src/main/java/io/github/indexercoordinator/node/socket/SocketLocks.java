@@ -105,7 +105,7 @@ final class SocketLocks {
     ExecCall slot(String job, SlotCall call, Consumer<String> lines) {
         if (locksAreInMemory()) {
             // Every server would win the slot.
-            throw new IllegalArgumentException(ExecMessages.needsSharedStore("--slot"));
+            throw new RequestError(RequestError.Kind.CONFIGURATION, ExecMessages.needsSharedStore("--slot"));
         }
         return start(Exec.Order.ofSlot(configuration.current(), job, call), List.of(job), Optional.empty(), lines);
     }

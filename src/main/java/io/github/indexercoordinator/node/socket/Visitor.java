@@ -43,6 +43,7 @@ final class Visitor {
     private int waiting;
     private Optional<ClientIdentity> client = Optional.empty();
     private String program;
+    private String errorKind = "none";
     private String lifeline = "";
     private @Nullable Hold hold;
     private @Nullable ExecCall call;
@@ -105,6 +106,7 @@ final class Visitor {
         }
         String[] words = line.toString().strip().split("\\s+", 2);
         last = last.transform(before -> answer(words[0], words.length > 1 ? words[1] : ""))
+                .onFailure(failure -> errorKind = RequestError.kindOf(failure))
                 .otherwise(failure -> "error " + PrintableText.escaped(String.valueOf(failure.getMessage())))
                 .onSuccess(answer -> {
                     waiting--;
@@ -136,9 +138,12 @@ final class Visitor {
                             .orElse(NO));
                 case "page" -> page(List.of(rest.split("\\s+")));
                 case "status" -> door.status(rest).map(status -> OK + " " + status);
+                case "error-kind" -> Future.succeededFuture(OK + " " + errorKind);
                 default ->
-                    Future.failedFuture("unknown request \"" + PrintableText.excerpt(what)
-                            + "\"; use lock, held, unlock, process, trigger, status or page");
+                    Future.failedFuture(new RequestError(
+                            RequestError.Kind.UNSUPPORTED,
+                            "unknown request \"" + PrintableText.excerpt(what)
+                                    + "\"; use lock, held, unlock, process, trigger, status or page"));
             };
         } catch (NumberFormatException e) {
             return Future.failedFuture(what + " needs a number as its first argument");

@@ -19,7 +19,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,7 +107,6 @@ final class Link<S extends Link.Session> {
      * @param timeout the limit for one command
      * @param open resolves the server's address, and then starts a connection attempt
      * @param failure converts an error of the client library
-     * @param advice the remedy for an error code
      */
     record Server<S extends Session>(
             String title,
@@ -117,7 +115,7 @@ final class Link<S extends Link.Session> {
             Supplier<Future<Opening<S>>> open,
             HealthCheck<S> health,
             Function<Throwable, LinkFailure> failure,
-            UnaryOperator<String> advice) {}
+            LinkAdvice advice) {}
 
     /** A connection attempt, and the action that cancels it. */
     record Opening<S extends Session>(Future<S> session, Runnable abandon) {
@@ -348,9 +346,7 @@ final class Link<S extends Link.Session> {
                     "{} ({}); {}",
                     cause.getMessage(),
                     server.name(),
-                    cause.isLinkageError()
-                            ? LinkFailure.LINKAGE_ADVICE
-                            : server.advice().apply(cause.code()));
+                    server.advice().on(cause));
         } else {
             // Not a warning, which each of a node's connections would repeat. The store's user reports the outage.
             LOG.info("{} ({}); reconnecting", cause.getMessage(), server.name());

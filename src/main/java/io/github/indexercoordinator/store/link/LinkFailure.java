@@ -14,10 +14,6 @@ import javax.net.ssl.SSLException;
 public final class LinkFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** What to do about a {@linkplain #isLinkageError linkage error}. */
-    public static final String LINKAGE_ADVICE =
-            "use the versions of Vert.x and Netty that indexer-coordinator depends on";
-
     /** What is known of the command's effect. */
     public enum Kind {
         /** The command never left this process, so it is safe to send again. */
@@ -33,7 +29,7 @@ public final class LinkFailure extends Exception {
     /** The code for a server that does not match the configuration, such as a sentinel in place of a primary. */
     static final String UNFIT = "UNFIT";
 
-    private static final String LINKAGE = "LINKAGE";
+    static final String LINKAGE = "LINKAGE";
 
     private final Kind kind;
     private final String code;
@@ -131,7 +127,7 @@ public final class LinkFailure extends Exception {
         return new LinkFailure(Kind.NOT_SENT, "", message);
     }
 
-    static LinkFailure unknown(String message) {
+    public static LinkFailure unknown(String message) {
         return new LinkFailure(Kind.UNKNOWN, "", message);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Understands what MySQL and MariaDB, or Vert.x's client for them, say when there is no result. */
+/** Converts the errors of MySQL, MariaDB and their client to a {@link LinkFailure}. */
 final class MysqlErrors {
     /** The client's dressing of what the server said. */
     private static final Pattern WORDS = Pattern.compile("(?s)\\{errorMessage=(.*), errorCode=.*");
@@ -33,17 +33,5 @@ final class MysqlErrors {
     private static String words(MySQLException error) {
         Matcher words = WORDS.matcher(String.valueOf(error.getMessage()));
         return words.matches() ? words.group(1) : String.valueOf(error.getMessage());
-    }
-
-    /** What a person can do about a fault that does not say so itself. */
-    static String advice(String code) {
-        return switch (code) {
-            case "1045", "1698", "1130" ->
-                "MySQL refuses the login: check the user and password, and that the account may connect from this host";
-            case "1044", "1049" -> "check the database in mysql.uri, and whether the user may use it";
-            case "TLS" -> "check mysql.tls.ca, the host name in mysql.uri and the client certificate";
-            case "FILE" -> "make sure the file exists and the node's user can read it";
-            default -> "see docs/reference/mysql.md for the required table and grants";
-        };
     }
 }

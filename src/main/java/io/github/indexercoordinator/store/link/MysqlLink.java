@@ -61,7 +61,7 @@ public final class MysqlLink {
                 () -> Future.succeededFuture(connector.open().afterSetup(setup, MysqlErrors::of)),
                 health,
                 MysqlErrors::of,
-                MysqlErrors::advice);
+                LinkAdvice.MYSQL);
         link = new Link<>(vertx, server, random, listener);
     }
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Understands what Redis, or Vert.x's client for it, says when there is no result. */
+/** Converts the errors of Redis and its client to a {@link LinkFailure}. */
 final class RedisErrors {
     private static final String CROSS_SLOT = "CROSSSLOT";
     private static final Set<String> FAULTS = Set.of("WRONGPASS", "NOAUTH", "NOPERM");
@@ -53,20 +53,5 @@ final class RedisErrors {
                 || message.contains("without any password configured")
                 || message.contains("DB index is out of range");
         return new LinkFailure(fault ? Kind.FAULT : Kind.REFUSED, code, FailureText.printable(message));
-    }
-
-    /** What a person can do about a fault. */
-    static String advice(String code) {
-        return switch (code) {
-            case "WRONGPASS" ->
-                "Redis refuses the login: check the user name and password in the configuration against the server's ACL";
-            case "NOAUTH" -> "Redis refuses a login without a password: set redis.password or redis.passwordFile";
-            case "TLS" -> "check redis.tls.ca, the host name in redis.uris and the client certificate";
-            case LinkFailure.UNFIT -> "check redis.topology, redis.uris and redis.sentinelMaster";
-            case CROSS_SLOT -> "use the same namespace on every node";
-            case "FILE" -> "make sure the file exists and the node's user can read it";
-            case "NOPERM" -> "grant the user this command, key or channel with ACL SETUSER";
-            default -> "correct the address, the database number or the password in the configuration";
-        };
     }
 }

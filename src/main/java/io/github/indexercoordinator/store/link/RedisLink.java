@@ -78,7 +78,7 @@ public final class RedisLink {
                 () -> open(vertx, server, setup),
                 health,
                 RedisErrors::of,
-                RedisErrors::advice);
+                LinkAdvice.REDIS);
         link = new Link<>(vertx, goal, random, listener);
         watch = server.watch(vertx, random, () -> relocate(vertx, server));
     }

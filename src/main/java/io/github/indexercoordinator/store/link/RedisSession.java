@@ -2,6 +2,7 @@ package io.github.indexercoordinator.store.link;
 
 import static io.github.indexercoordinator.store.link.ConnectionSettings.connectLimit;
 
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -14,6 +15,7 @@ import io.vertx.redis.client.Response;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,8 +107,9 @@ final class RedisSession extends Link.Session {
         }
         LinkFailure.Kind kind = failure.code().isEmpty() ? LinkFailure.Kind.NOT_SENT : failure.kind();
         // A server without TLS takes the handshake for an incomplete command, and waits for the rest.
+        Throwable root = FailureText.rootCause(cause);
         boolean mayLackTls = address.encrypted()
-                && String.valueOf(failure.getMessage()).matches("no response .*|.*handshake timed out.*");
+                && (root instanceof TimeoutException || root instanceof SslHandshakeTimeoutException);
         String message = "no connection to Redis at " + address.hostAndPort() + ": " + failure.getMessage()
                 + (mayLackTls ? " (if the server does not use TLS, write redis:// instead of rediss://)" : "");
         return failure.reworded(kind, message);

@@ -7,8 +7,11 @@ import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.e2e.Fleet;
+import io.github.indexercoordinator.lock.LedgerFault;
+import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -17,10 +20,11 @@ final class NextStepTest {
     private final NextStep step = new NextStep("root", ConfigurationLoader.OF_SYSTEM);
 
     @Test
-    void proseThatNamesTheProductStaysAsItIs() {
-        String remedy = "upgrade indexer-coordinator on this server";
+    void remediesWithoutACommandStayAsTheyAre() {
+        List<String> remedies = List.of(
+                LinkAdvice.LINKAGE, LedgerFault.newerFormat(3).remedy(), "See journalctl -u indexer-coordinator -e");
 
-        assertThat(step.lines(remedy)).containsExactly(remedy);
+        assertThat(remedies).allSatisfy(remedy -> assertThat(step.lines(remedy)).containsExactly(remedy));
     }
 
     @Test
