@@ -6,7 +6,6 @@ import io.github.indexercoordinator.lock.LockStore.Write;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +27,7 @@ final class LockRound {
     private final Race.Context race;
 
     /** For each store that has set the locks, its reply. */
-    private final Map<LockStore, View> locked = new HashMap<>();
+    private final Map<LockStore, View> locked = new LinkedHashMap<>();
 
     private final Set<LockStore> failed = new HashSet<>();
 
