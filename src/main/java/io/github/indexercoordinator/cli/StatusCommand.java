@@ -16,7 +16,7 @@ import io.github.indexercoordinator.monitor.status.JobOutputs;
 import io.github.indexercoordinator.monitor.status.RemoteStatus;
 import io.github.indexercoordinator.monitor.status.StatusReport;
 import io.github.indexercoordinator.monitor.status.StatusText;
-import io.github.indexercoordinator.node.ServerDetails;
+import io.github.indexercoordinator.node.StatusDetailsReader;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -126,7 +126,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
 
     private Shown read(StoreSession session, NodeTarget target, Configuration configuration) throws Exception {
         Shown shown = session.whatever(servers -> {
-            ServerDetails details = new ServerDetails(configuration, servers);
+            StatusDetailsReader details = new StatusDetailsReader(configuration, servers);
             return details.report(indexers).compose(report -> select(report, details.outputs()));
         });
         if (shown.report().isUnreadable()) {

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command whose guard another process of this host starts, as a small process of {@code exec} does: that one passes on each line that we
- * say, says it to us as well, and what the guard says. Any other line is skipped. It
- * announces each signal, and passes it on when we confirm or after a short time. Used from one context.
+ * A command whose guard was started by a client process on this host. The client forwards our control lines to the
+ * guard, echoes them, and sends us the guard's reports. It announces each signal, and delivers it after our
+ * confirmation or a short wait. Used from one context.
  */
 public final class RelayedGuard implements GuardedProcess {
     private static final Pattern UNTIL = Pattern.compile("until \\d+ (\\d{1,15})");
@@ -33,10 +33,10 @@ public final class RelayedGuard implements GuardedProcess {
     private @Nullable RunProcesses processes;
     private @Nullable GuardTerm term;
     private boolean stopped;
-    /** Until when something of the run may be alive, as far as the guard is known to have heard. */
-    private Duration heard = Duration.ZERO;
+    /** The newest kill deadline that the client has echoed. */
+    private Duration echoedDeadline = Duration.ZERO;
 
-    /** @param lines takes each line for that process, without its end */
+    /** @param lines sends a line to the client */
     public RelayedGuard(Consumer<String> lines, BootClock clock) {
         this.lines = lines;
         this.clock = clock;
@@ -69,13 +69,13 @@ public final class RelayedGuard implements GuardedProcess {
         lines.accept("proceed");
     }
 
-    /** Counts that process as gone once it has let a whole term pass without an echo: stopped, it would keep the locks for ever. */
+    /** A client without an echo for a whole term counts as disconnected, or a suspended one would keep its locks. */
     @Override
     public void extend(GuardTerm newTerm) {
         if (term == null) {
-            heard = newTerm.killBy();
-        } else if (clock.now().compareTo(heard) > 0) {
-            gone();
+            echoedDeadline = newTerm.killBy();
+        } else if (clock.now().compareTo(echoedDeadline) > 0) {
+            onDisconnect();
         }
         term = newTerm;
         lines.accept(ControlLines.until(newTerm, stopped));
@@ -92,12 +92,12 @@ public final class RelayedGuard implements GuardedProcess {
         lines.accept("signal " + name);
     }
 
-    /** What that process has said, also before the first term: a line of ours again, or a word of the guard's. */
-    public void hear(String line) {
+    /** Receives a line from the client, even before {@link #attach}. Unknown lines are ignored. */
+    public void onLine(String line) {
         Matcher until = UNTIL.matcher(line);
         Matcher signal = SIGNAL.matcher(line);
         if (until.matches()) {
-            heard = Duration.ofMillis(10 * Long.parseLong(until.group(1)));
+            echoedDeadline = Duration.ofMillis(10 * Long.parseLong(until.group(1)));
         } else if (signal.matches()) {
             signals.accept(signal.group(1));
         } else if (line.equals("lingering")) {
@@ -107,8 +107,8 @@ public final class RelayedGuard implements GuardedProcess {
         }
     }
 
-    /** That process is gone. Its guard ends the command, and the locks must run out by themselves. */
-    public void gone() {
+    /** The guard stops the command, but cannot confirm it, so the locks must expire. */
+    public void onDisconnect() {
         ended.tryFail(new UnprovenEndException("the exec process is gone; its guard will stop the command"));
     }
 

@@ -39,20 +39,31 @@ final class MissingStoreRule {
         this.betterNodeExists = betterNodeExists;
     }
 
-    /** Call it only if nothing else keeps the run from starting. */
+    /** Counts the time for which a run has been left to better nodes. Call it if nothing else keeps it from starting. */
+    void recordWait(Ledger ledger, LockObservation locks) {
+        if (!lacksRequiredStore(locks) && prefersOtherNode(locks)) {
+            wait = Optional.of(new Wait(ledger.fence(), waited(ledger, locks), locks.readAt()));
+        }
+    }
+
     boolean holdsBack(Ledger ledger, LockObservation locks) {
-        if (requiredStore.filter(locks.missingStores()::contains).isPresent()) {
-            return true;
-        }
-        if (locks.missingStores().isEmpty() || !betterNodeExists.getAsBoolean()) {
-            return false;
-        }
-        Duration waited = wait.filter(earlier -> earlier.afterFence() == ledger.fence())
+        return lacksRequiredStore(locks)
+                || (prefersOtherNode(locks) && waited(ledger, locks).compareTo(HEAD_START) < 0);
+    }
+
+    private boolean lacksRequiredStore(LockObservation locks) {
+        return requiredStore.filter(locks.missingStores()::contains).isPresent();
+    }
+
+    private boolean prefersOtherNode(LockObservation locks) {
+        return !locks.missingStores().isEmpty() && betterNodeExists.getAsBoolean();
+    }
+
+    private Duration waited(Ledger ledger, LockObservation locks) {
+        return wait.filter(earlier -> earlier.afterFence() == ledger.fence())
                 .map(earlier -> earlier.length()
                         .plus(Collections.min(List.of(locks.readAt().minus(earlier.checkedAt()), LONGEST_GAP))))
                 .orElse(Duration.ZERO);
-        wait = Optional.of(new Wait(ledger.fence(), waited, locks.readAt()));
-        return waited.compareTo(HEAD_START) < 0;
     }
 
     /** No run is due any more, so the next one gets a full head start. */

@@ -59,19 +59,21 @@ final class PlacementRule implements Race.Rule {
     }
 
     @Override
-    public Answer decide(Ledger ledger, List<TriggerRequest> asks, LockObservation locks, String token) {
-        Answer answer = Decision.decide(ledger, asks, locks, terms, token);
+    public Answer decide(Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, String token) {
+        Answer answer = Decision.decide(ledger, triggers, locks, terms, token);
         boolean granted = answer.kind() == Decision.Kind.GRANTED;
         if (answer.kind() == Decision.Kind.SETTLED || answer.kind() == Decision.Kind.PAUSED) {
             missingStore.reset();
         }
-        delay = granted && mayLeaveToOthers(asks) ? headStartLeft(ledger, asks.get(0), locks.readAt()) : Duration.ZERO;
+        delay = granted && mayLeaveToOthers(triggers)
+                ? headStartLeft(ledger, triggers.get(0), locks.readAt())
+                : Duration.ZERO;
         obstacle = granted && delay.isZero() ? admit(ledger, locks) : Optional.empty();
         if (obstacle.isEmpty() && delay.isZero()) {
             return answer;
         }
 
-        return Decision.decide(ledger, asks, locks.blocked(), terms, token);
+        return Decision.decide(ledger, triggers, locks.blocked(), terms, token);
     }
 
     /** Only schedule slots are delayed, because every node that may run the job has the same one. */
@@ -112,6 +114,7 @@ final class PlacementRule implements Race.Rule {
         if (draining.getAsBoolean()) {
             return Optional.of(QueueReason.DRAINING);
         }
+        missingStore.recordWait(ledger, locks);
         if (missingStore.holdsBack(ledger, locks)) {
             return Optional.of(QueueReason.STORE);
         }

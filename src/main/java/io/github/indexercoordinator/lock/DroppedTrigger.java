@@ -2,6 +2,8 @@ package io.github.indexercoordinator.lock;
 
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,7 +19,7 @@ public final class DroppedTrigger {
         // The field's value is the time of the first drop, and its tag that of the newest.
         return ledger.get(FIELD).stream()
                 .flatMap(drops -> Stream.of(drops.value(), Instant.ofEpochMilli(drops.fence() / 1000)))
-                .filter(at -> at.toEpochMilli() > settledUntil(ledger))
+                .filter(at -> at.isAfter(settledUntil(ledger)))
                 .findFirst();
     }
 
@@ -26,14 +28,13 @@ public final class DroppedTrigger {
      * it, and the nodes that remember that run would ignore the record.
      */
     static Ledger record(Ledger ledger, long clock) {
-        long at = Math.max(clock / 1000, settledUntil(ledger) + 1);
+        long at = Math.max(clock / 1000, settledUntil(ledger).toEpochMilli() + 1);
         return ledger.withNewest(FIELD, at * 1000, outstanding(ledger).orElse(Instant.ofEpochMilli(at)));
     }
 
-    /** The time up to which a run or a {@code cancel} has answered what was due, in milliseconds since 1970. */
-    static long settledUntil(Ledger ledger) {
-        return Math.max(
-                RunStats.of(ledger).startedAtMillis(),
-                Cancellation.lastTime(ledger).toEpochMilli());
+    /** The time up to which a run or a {@code cancel} has answered what was due. */
+    static Instant settledUntil(Ledger ledger) {
+        Instant lastStart = Instant.ofEpochMilli(RunStats.of(ledger).startedAtMillis());
+        return Collections.max(List.of(lastStart, Cancellation.lastTime(ledger)));
     }
 }

@@ -24,7 +24,7 @@ public record LedgerFault(Kind kind, String summary, String remedy) {
                 "nodes repair it from another copy if one exists; otherwise check for a lost pause or pending run");
     }
 
-    static LedgerFault newerFormat(long format) {
+    public static LedgerFault newerFormat(long format) {
         return new LedgerFault(
                 Kind.NEWER_FORMAT,
                 "the stored job state has format " + format + ", which is newer than the supported format "

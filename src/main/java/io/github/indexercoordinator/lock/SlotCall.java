@@ -3,6 +3,8 @@ package io.github.indexercoordinator.lock;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,12 +67,17 @@ public record SlotCall(String slotId, Duration calledAt, String user, boolean ca
             return refusal(Kind.PAUSED, ledger, DroppedTrigger.record(ledger, locks.clockMicros()));
         }
         // This is also stored with a grant, which may be retracted after the other callers have exited.
-        Ledger waiting = WaitingCalls.record(informed, want, locks.clockMicros());
+        Ledger waiting = WaitingCalls.record(
+                informed,
+                Instant.EPOCH.plus(want, ChronoUnit.MICROS),
+                Instant.EPOCH.plus(locks.clockMicros(), ChronoUnit.MICROS));
         if (!canStart || paused || locks.jobTaken() || locks.groupTaken()) {
             return refusal(Kind.WAITS, ledger, waiting);
         }
         // Even if the store's clock was set back, the run must cover every call that has waited for it.
-        long start = Math.max(Math.max(locks.clockMicros(), want) / 1000, WaitingCalls.newestCall(waiting));
+        Instant newestCall =
+                WaitingCalls.outstanding(waiting).map(WaitingCalls::newest).orElse(Instant.EPOCH);
+        long start = Math.max(Math.max(locks.clockMicros(), want) / 1000, newestCall.toEpochMilli());
         Answer granted = Decision.exec(waiting, locks, info.withStart(start), token);
         return new Answer(Kind.GRANTED, SlotRun.mark(granted.ledger(), user), /* mustBeStored= */ true, List.of());
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.lock;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -24,25 +25,23 @@ public record WaitingCalls(Instant since, Instant newest, Instant expiresAt) {
     public static Optional<WaitingCalls> outstanding(Ledger ledger) {
         return ledger.get(FIELD)
                 .map(LedgerField.Tagged::value)
-                .filter(calls -> calls.newest.toEpochMilli() > DroppedTrigger.settledUntil(ledger));
+                .filter(calls -> calls.newest.isAfter(DroppedTrigger.settledUntil(ledger)));
     }
 
-    /** In milliseconds since 1970; 0 if no call waits. */
-    static long newestCall(Ledger ledger) {
-        return outstanding(ledger).map(calls -> calls.newest.toEpochMilli()).orElse(0L);
-    }
-
-    /** Adds or renews a call. Both times are in µs since 1970. */
-    static Ledger record(Ledger ledger, long calledAt, long clock) {
-        Instant call = Instant.ofEpochMilli(calledAt / 1000);
-        Instant now = Instant.ofEpochMilli(clock / 1000);
+    /** Adds or renews a call. Both times are by the store's clock. */
+    static Ledger record(Ledger ledger, Instant calledAt, Instant storeTime) {
+        // Times are compared with the precision in which they are stored.
+        Instant call = calledAt.truncatedTo(ChronoUnit.MILLIS);
+        Instant now = storeTime.truncatedTo(ChronoUnit.MILLIS);
         WaitingCalls known = outstanding(ledger).orElse(new WaitingCalls(call, Instant.EPOCH, now));
         boolean isNewest = call.isAfter(known.newest);
         if (!isNewest && known.expiresAt.isAfter(now.plus(LIFETIME.dividedBy(2)))) {
             return ledger;
         }
         return ledger.withNewest(
-                FIELD, clock, new WaitingCalls(known.since, isNewest ? call : known.newest, now.plus(LIFETIME)));
+                FIELD,
+                ChronoUnit.MICROS.between(Instant.EPOCH, storeTime),
+                new WaitingCalls(known.since, isNewest ? call : known.newest, now.plus(LIFETIME)));
     }
 
     private JsonObject toJson() {

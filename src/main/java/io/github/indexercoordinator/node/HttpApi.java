@@ -15,7 +15,7 @@ import io.github.indexercoordinator.node.http.CancelRoutes;
 import io.github.indexercoordinator.node.http.ContentionRoutes;
 import io.github.indexercoordinator.node.http.DashboardRoutes;
 import io.github.indexercoordinator.node.http.EventRoutes;
-import io.github.indexercoordinator.node.http.FleetRule;
+import io.github.indexercoordinator.node.http.FleetHeaderCheck;
 import io.github.indexercoordinator.node.http.HealthRoutes;
 import io.github.indexercoordinator.node.http.HistoryRoutes;
 import io.github.indexercoordinator.node.http.HttpVerticle;
@@ -55,7 +55,7 @@ final class HttpApi {
                 token,
                 Limits.REQUEST_TIME,
                 List.of(
-                        new FleetRule(configuration.fleet()),
+                        new FleetHeaderCheck(configuration.fleet()),
                         node.triggers.httpRoutes(node.readiness),
                         new DashboardRoutes(vertx, Version.uplot()),
                         new OverviewRoutes(

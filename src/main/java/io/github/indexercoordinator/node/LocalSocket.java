@@ -44,7 +44,7 @@ final class LocalSocket {
             EventPublisher execHistory,
             Context nodeContext) {
         HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
-                ? new SocketPage(status, live.redactor(), vertx)
+                ? new SocketStatusText(status, live.redactor(), vertx)
                 : host.statusPage();
         return vertx.deployVerticle(new DoorVerticle(
                 live,

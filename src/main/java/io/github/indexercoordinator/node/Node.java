@@ -61,7 +61,7 @@ final class Node implements StoreHealth.Listener {
     final Optional<LocalSocket> socket;
     final NodeHistory history;
     final MagentoModule magento;
-    final FleetSide fleet;
+    final NodeMonitoring fleet;
     final NodeStatus status;
     final FollowUpVerticle followUps;
     final EventRouter events;
@@ -97,7 +97,7 @@ final class Node implements StoreHealth.Listener {
 
         metrics = new NodeMetrics(host.metrics(), heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
-        fleet = new FleetSide(
+        fleet = new NodeMonitoring(
                 vertx, live, servers, host, metrics, () -> jobs.get().retiring());
         fleet.monitor()
                 .subscribe(report -> fleet.monitor()
@@ -109,7 +109,7 @@ final class Node implements StoreHealth.Listener {
                         fleet.localProblems().register(ProblemKind.NODE_CRASHED, () -> Optional.of(marker.problems())));
         status = new NodeStatus(
                 fleet.monitor(),
-                new ServerDetails(configuration, servers),
+                new StatusDetailsReader(configuration, servers),
                 job -> jobs.get().lastKnownLock(job),
                 magento::backlog,
                 history.fleet(),

@@ -80,7 +80,7 @@ final class NodeHistory {
         disk = directory.map(root -> new DiskHistory(vertx, root, node, settings, wallClock, recorder));
         FleetHistory.Local local = new FleetHistory.Local(
                 Optional.of(node), new MemoryHistory(node, recent, outputs), "this node's recent events", disk);
-        fleet = new Histories(vertx, configuration, stores)
+        fleet = new HistoryFactory(vertx, configuration, stores)
                 .fleet(
                         () -> live.jobs().keySet(),
                         local,

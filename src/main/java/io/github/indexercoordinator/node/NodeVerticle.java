@@ -174,7 +174,7 @@ public final class NodeVerticle extends VerticleBase {
                                 node.triggers, node.status, node.pings, node.history::recordExec, context)))
                 .compose(listening -> node.stores.redis().checkSetup())
                 // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
-                .compose(checked -> deploy(node.fleet.monitor(), FleetSide.deployment(), reporters))
+                .compose(checked -> deploy(node.fleet.monitor(), NodeMonitoring.deployment(), reporters))
                 .compose(deployed -> node.stores.checkLibraries())
                 .onSuccess(checked -> {
                     registerInVertx();

@@ -20,12 +20,12 @@ public final class Servers {
     private static final Duration STATUS_PATIENCE = Duration.ofSeconds(2);
 
     private final StoreConnections stores;
-    private final Histories histories;
+    private final HistoryFactory histories;
     private final MagentoModule magento;
 
     Servers(Vertx vertx, Configuration configuration, StoreConnections stores, MagentoModule magento) {
         this.stores = stores;
-        histories = new Histories(vertx, configuration, stores);
+        histories = new HistoryFactory(vertx, configuration, stores);
         this.magento = magento;
     }
 

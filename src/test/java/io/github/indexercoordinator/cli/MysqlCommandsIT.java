@@ -6,7 +6,7 @@ import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.monitor.status.StatusReport;
-import io.github.indexercoordinator.node.ServerDetails;
+import io.github.indexercoordinator.node.StatusDetailsReader;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.MariadbProcess;
@@ -44,7 +44,7 @@ final class MysqlCommandsIT {
                         .map(servers.stores().operations()::status)
                         .toList());
                 return Future.all(slow, queued)
-                        .compose(read -> new ServerDetails(configuration, servers).report(List.of()));
+                        .compose(read -> new StatusDetailsReader(configuration, servers).report(List.of()));
             });
             assertThat(report.jobNames()).hasSize(5);
             assertThat(report.toJson().getJsonArray("missing")).doesNotContain("jobs");

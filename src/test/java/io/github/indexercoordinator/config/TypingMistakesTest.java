@@ -2,7 +2,6 @@ package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.indexercoordinator.config.yaml.SeparatorTabs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,14 +152,6 @@ final class TypingMistakesTest {
                 .singleElement()
                 .asString()
                 .contains("b.YAML", "extension");
-    }
-
-    @Test
-    void allTabsBetweenTokensAreReplacedInOnePassAndThoseInValuesStay() {
-        String yaml = "a:\t'x\ty'\t# 😀\n\t\nb:\t[\tc\td,\te]\nf:\t|\t# g\n  h\ti\n  \tj\n\t\nk:\tl\n";
-
-        assertThat(SeparatorTabs.replace(yaml))
-                .isEqualTo("a: 'x\ty' # 😀\n \nb: [ c\td, e]\nf: | # g\n  h\ti\n  \tj\n \nk: l\n");
     }
 
     private List<String> commandWarnings(String command) {

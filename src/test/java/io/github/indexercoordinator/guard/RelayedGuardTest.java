@@ -30,18 +30,18 @@ final class RelayedGuardTest {
 
     @Test
     void theGuardsLastWordEndsIt() {
-        guard.hear("started 7");
-        guard.hear("empty");
-        guard.hear("empty 99999999999");
-        guard.hear("until 1 x");
+        guard.onLine("started 7");
+        guard.onLine("empty");
+        guard.onLine("empty 99999999999");
+        guard.onLine("until 1 x");
         assertFalse(guard.ended().isComplete());
-        guard.hear("empty 143 ended");
+        guard.onLine("empty 143 ended");
         assertEquals(new GuardedProcess.Ending(143, false), guard.ended().result());
     }
 
     @Test
     void whoDoesNotPassOnWhatWeSayCountsAsGoneOnceTheGuardMustHaveEndedTheCommand() {
-        guard.hear("until 15500 15980");
+        guard.onLine("until 15500 15980");
         now = Duration.ofSeconds(150);
         guard.extend(until(210));
         assertFalse(guard.ended().isComplete());

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.cli.client;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.monitor.history.MissingOutput;
-import io.github.indexercoordinator.node.http.FleetRule;
+import io.github.indexercoordinator.node.http.FleetHeaderCheck;
 import io.github.indexercoordinator.node.http.TokenProof;
 import io.github.indexercoordinator.store.link.TrustedCertificates;
 import io.vertx.core.Future;
@@ -110,7 +110,7 @@ public final class NodeClient {
                 .setMethod(method)
                 .setAbsoluteURI(node.url() + path)
                 .setTimeout(PATIENCE.toMillis())
-                .putHeader(FleetRule.HEADER, fleet);
+                .putHeader(FleetHeaderCheck.HEADER, fleet);
     }
 
     private RequestOptions proven(String request, RequestOptions options, Optional<String> challenge) {

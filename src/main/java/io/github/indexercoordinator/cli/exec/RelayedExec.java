@@ -31,11 +31,11 @@ record RelayedExec(BootClock clock, CommandLoop loop) {
             BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String said = line;
-                loop.hop(() -> guard.hear(said));
+                loop.hop(() -> guard.onLine(said));
             }
-        } catch (IOException gone) {
+        } catch (IOException onDisconnect) {
             // As if it had ended.
         }
-        loop.hop(guard::gone);
+        loop.hop(guard::onDisconnect);
     }
 }

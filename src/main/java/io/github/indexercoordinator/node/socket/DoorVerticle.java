@@ -52,13 +52,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens on a Unix socket for programs that want locks, and keeps what those hold that were connected to the node before this one. Belongs on
- * a thread of its own, with connections to the stores of its own: whatever programs do here, no run's heartbeat waits for it.
+ * Listens on the local socket, and resumes the locks that clients held before the node restarted. Deploy it on its own
+ * thread and with its own store connections, so that no client can delay a job's heartbeat.
  */
 public final class DoorVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(DoorVerticle.class);
     private static final String SOURCE = "door";
-    private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
+    private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
     private final LiveConfiguration configuration;
     private final DoorSettings settings;
@@ -66,17 +66,17 @@ public final class DoorVerticle extends VerticleBase {
     private final BootClock clock;
     private final TriggerParser parser;
     private final TriggerIntake intake;
-    private final Context deciding;
+    private final Context triggerContext;
     private final BiFunction<List<String>, Boolean, Future<List<String>>> statusPage;
     private final KnownJobs known;
     private final CommandLauncher guards;
     private final RunPings pings;
-    private final Set<Visitor> visitors = new LinkedHashSet<>();
-    private final Promise<Void> empty = Promise.promise();
+    private final Set<SocketClient> clients = new LinkedHashSet<>();
+    private final Promise<Void> allDisconnected = Promise.promise();
     private boolean stopping;
 
     /**
-     * The lock stores, their health, and the database in which a killed command may leave statements running.
+     * The lock stores, their health, and the database in which a killed command may disconnect statements running.
      *
      * @param execHistory receives the start and the end of each {@code exec}
      */
@@ -84,12 +84,11 @@ public final class DoorVerticle extends VerticleBase {
             LockStores locks, StoreHealth health, Optional<DatabaseSessions> database, EventPublisher execHistory) {}
 
     /**
-     * Not deployed yet.
+     * Creates the verticle.
      *
-     * @param stores over connections that nobody else uses
-     * @param guards words how the guard of a command is started
-     * @param deciding where triggers are taken in, on a thread that is not the door's
-     * @param statusPage words for people how some indexers are, none: all; in colours or not
+     * @param guards supplies the command line with which a client starts a guard
+     * @param triggerContext processes triggers, on a different thread
+     * @param statusPage returns the text of {@code status} for some jobs (all, if none is named), optionally in color
      */
     public DoorVerticle(
             LiveConfiguration configuration,
@@ -100,7 +99,7 @@ public final class DoorVerticle extends VerticleBase {
             BootClock clock,
             TriggerParser parser,
             TriggerIntake intake,
-            Context deciding,
+            Context triggerContext,
             BiFunction<List<String>, Boolean, Future<List<String>>> statusPage) {
         this.configuration = configuration;
         this.settings = settings;
@@ -110,7 +109,7 @@ public final class DoorVerticle extends VerticleBase {
         this.clock = clock;
         this.parser = parser;
         this.intake = intake;
-        this.deciding = deciding;
+        this.triggerContext = triggerContext;
         this.statusPage = statusPage;
         known = new KnownJobs(configuration);
     }
@@ -128,19 +127,19 @@ public final class DoorVerticle extends VerticleBase {
                 clock,
                 new SecureRandom(),
                 task -> context.runOnContext(now -> task.run()));
-        HoldFiles files = new HoldFiles(Path.of(place + "-holds"));
+        ClientLockFiles files = new ClientLockFiles(Path.of(place + "-holds"));
         Lifelines lifelines = new Lifelines(Path.of(place + "-lifelines"));
         SocketLocks locks = new SocketLocks(configuration, host, guards, pings, stores.execHistory(), files);
-        OrphanedHolds orphans = new OrphanedHolds(vertx, clock, lifelines);
+        OrphanedLocks orphans = new OrphanedLocks(vertx, clock, lifelines);
         orphans.resumeAll(files, locks);
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
-        vertx.setPeriodic(BETWEEN_SWEEPS.toMillis(), due -> sweep());
-        // In a folder that is ours alone, so that nobody connects before its mode is set.
+        vertx.setPeriodic(SWEEP_INTERVAL.toMillis(), due -> sweep());
+        // A private folder keeps clients out until the mode is set.
         Path draft = Files.createTempDirectory(folder, "door");
         Path socket = draft.resolve("s");
         return vertx.createNetServer()
-                .connectHandler(
-                        client -> connected(client, user -> new Visitor(client, user, this, locks, orphans, lifelines)))
+                .connectHandler(client ->
+                        connected(client, user -> new SocketClient(client, user, this, locks, orphans, lifelines)))
                 .listen(SocketAddress.domainSocketAddress(socket.toString()))
                 .compose(listening -> open(socket, place))
                 .recover(failure -> Future.failedFuture(new IOException(
@@ -178,12 +177,12 @@ public final class DoorVerticle extends VerticleBase {
         }
     }
 
-    /** Frees nothing: the next node goes on with what is held, and what it does not know runs out. */
+    /** Releases no lock. The restarted node resumes those of known clients, and the others expire. */
     @Override
     public Future<?> stop() {
         stopping = true;
-        List.copyOf(visitors).forEach(Visitor::leave);
-        return visitors.isEmpty() ? Future.succeededFuture() : empty.future();
+        List.copyOf(clients).forEach(SocketClient::disconnect);
+        return clients.isEmpty() ? Future.succeededFuture() : allDisconnected.future();
     }
 
     private void sweep() {
@@ -197,7 +196,7 @@ public final class DoorVerticle extends VerticleBase {
                                 cause.getMessage())));
     }
 
-    private void connected(NetSocket socket, Function<String, Visitor> visitorOfUser) {
+    private void connected(NetSocket socket, Function<String, SocketClient> clientOfUser) {
         if (stopping) {
             socket.close().onFailure(gone -> {});
             return;
@@ -212,21 +211,25 @@ public final class DoorVerticle extends VerticleBase {
                     .user()
                     .getName();
         } catch (ChannelException gone) {
-            return; // before it was looked at
+            return; // The client has already disconnected.
         }
-        Visitor visitor = visitorOfUser.apply(user);
-        visitors.add(visitor);
+        SocketClient client = clientOfUser.apply(user);
+        clients.add(client);
         socket.exceptionHandler(reset -> {}).closeHandler(closed -> {
-            visitors.remove(visitor);
+            clients.remove(client);
             if (!stopping) {
-                visitor.left();
-            } else if (visitors.isEmpty()) {
-                empty.tryComplete();
+                client.onDisconnect();
+            } else if (clients.isEmpty()) {
+                allDisconnected.tryComplete();
             }
         });
-        visitor.listen();
-        if (visitors.size() > Limits.DOOR_CONNECTIONS) {
-            visitors.stream().filter(Visitor::idle).findFirst().orElse(visitor).leave();
+        client.listen();
+        if (clients.size() > Limits.DOOR_CONNECTIONS) {
+            clients.stream()
+                    .filter(SocketClient::isIdle)
+                    .findFirst()
+                    .orElse(client)
+                    .disconnect();
         }
     }
 
@@ -248,12 +251,12 @@ public final class DoorVerticle extends VerticleBase {
      * @param id triggers with the same id get one run
      */
     Future<List<JsonObject>> trigger(List<String> names, String id) {
-        List<String> meant =
+        List<String> jobs =
                 names.stream().map(this::indexer).map(IndexerSettings::id).toList();
         ParsedTriggers triggers = parser.parse(
-                new JsonObject().put("indexer", new JsonArray(meant)).put("id", id), SOURCE);
+                new JsonObject().put("indexer", new JsonArray(jobs)).put("id", id), SOURCE);
         Promise<List<JsonObject>> here = Promise.promise();
-        deciding.runOnContext(there -> intake.submit(triggers, SOURCE)
+        triggerContext.runOnContext(there -> intake.submit(triggers, SOURCE)
                 .onSuccess(decisions -> context.runOnContext(now -> here.complete(decisions))));
         return here.future();
     }

@@ -38,7 +38,7 @@ final class SocketLocks {
     private final CommandLauncher guards;
     private final RunPings pings;
     private final EventPublisher history;
-    private final HoldFiles files;
+    private final ClientLockFiles files;
     private final SecureRandom random = new SecureRandom();
     private final Set<Exec> active = new HashSet<>();
     /** Of the most recently used locks. */
@@ -55,7 +55,7 @@ final class SocketLocks {
             CommandLauncher guards,
             RunPings pings,
             EventPublisher history,
-            HoldFiles files) {
+            ClientLockFiles files) {
         this.configuration = configuration;
         this.host = host;
         this.guards = guards;
@@ -65,23 +65,24 @@ final class SocketLocks {
     }
 
     /** @param program the client's name in {@code status} and the history */
-    Hold lock(List<String> names, Duration patience, Optional<ClientIdentity> client, String program) {
-        Hold hold = new Hold(names, client, files, host.timers(), host.clock());
+    ClientLock lock(List<String> names, Duration patience, Optional<ClientIdentity> client, String program) {
+        ClientLock lock = new ClientLock(names, client, files, host.timers(), host.clock());
         Exec.Order order = new Exec.Order(
                 target(names), patience, STORE_PATIENCE, RunInfo.exec(node(), program), /* resumes= */ false);
-        Exec exec = create(order, this::newToken, hold);
-        track(exec, hold.take(exec));
-        return hold;
+        Exec exec = create(order, this::newToken, lock);
+        track(exec, lock.acquire(exec));
+        return lock;
     }
 
     /** Continues the lease that an earlier node held for a client. */
-    Hold resume(HoldFiles.Entry entry) {
-        Hold hold = new Hold(entry.names(), Optional.of(entry.client()), files, host.timers(), host.clock());
+    ClientLock resume(ClientLockFiles.Entry entry) {
+        ClientLock lock =
+                new ClientLock(entry.names(), Optional.of(entry.client()), files, host.timers(), host.clock());
         Duration left = entry.until().minus(host.clock().now());
         Exec.Order order = new Exec.Order(target(entry.names()), left, left, RunInfo.exec(node()), /* resumes= */ true);
-        Exec exec = create(order, entry::token, hold);
-        track(exec, hold.take(exec).onComplete(over -> files.delete(entry.token())));
-        return hold;
+        Exec exec = create(order, entry::token, lock);
+        track(exec, lock.acquire(exec).onComplete(over -> files.delete(entry.token())));
+        return lock;
     }
 
     /**
@@ -90,7 +91,7 @@ final class SocketLocks {
      * @param resumed the owner token of a run that an earlier node started
      * @param lines receives the lines for the client
      */
-    ExecCall exec(List<String> names, Optional<String> resumed, Consumer<String> lines) {
+    RelayedCommand exec(List<String> names, Optional<String> resumed, Consumer<String> lines) {
         LockTarget target = target(names);
         if (target.locks().stream().anyMatch(LockKeys::isChosen)) {
             throw new IllegalArgumentException("exec accepts only configured jobs and groups");
@@ -102,7 +103,7 @@ final class SocketLocks {
     }
 
     /** One try of {@code exec --slot}. If it is granted, this holds the locks until the client's command has exited. */
-    ExecCall slot(String job, SlotCall call, Consumer<String> lines) {
+    RelayedCommand slot(String job, SlotCall call, Consumer<String> lines) {
         if (locksAreInMemory()) {
             // Every server would win the slot.
             throw new RequestError(RequestError.Kind.CONFIGURATION, ExecMessages.needsSharedStore("--slot"));
@@ -111,7 +112,7 @@ final class SocketLocks {
     }
 
     /** Continues an {@code exec --slot} that this user has started through an earlier process of this node. */
-    ExecCall resumeSlot(String job, String token, String user, Consumer<String> lines) {
+    RelayedCommand resumeSlot(String job, String token, String user, Consumer<String> lines) {
         if (!OwnerToken.node(token).equals(Optional.of(node()))) {
             throw new IllegalArgumentException("that run was not started on this node");
         }
@@ -128,8 +129,9 @@ final class SocketLocks {
         return start(order, names, Optional.of(token), lines);
     }
 
-    private ExecCall start(Exec.Order order, List<String> names, Optional<String> resumed, Consumer<String> lines) {
-        ExecCall call = new ExecCall(
+    private RelayedCommand start(
+            Exec.Order order, List<String> names, Optional<String> resumed, Consumer<String> lines) {
+        RelayedCommand call = new RelayedCommand(
                 order.target(),
                 new ExecMessages(names),
                 order.resumes(),
@@ -140,7 +142,7 @@ final class SocketLocks {
                 host.clock(),
                 lines);
         Exec exec = create(order, () -> resumed.orElseGet(this::newToken), call);
-        track(exec, call.take(exec));
+        track(exec, call.acquire(exec));
         return call;
     }
 

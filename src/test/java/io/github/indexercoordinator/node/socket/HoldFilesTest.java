@@ -22,7 +22,7 @@ final class HoldFilesTest {
     private static final String UNVERSIONED = """
             {"names":["report"],"token":"web1:7:%s","until":9000,"pid":42,"connection":"1","start":5}
             """.formatted(RUN);
-    private static final HoldFiles.Entry ENTRY = new HoldFiles.Entry(
+    private static final ClientLockFiles.Entry ENTRY = new ClientLockFiles.Entry(
             List.of("report"), "web1:7:" + RUN, Duration.ofSeconds(9), new ClientIdentity(42, "1", 5, "", ""));
 
     @TempDir
@@ -32,7 +32,7 @@ final class HoldFilesTest {
     void unversionedFileIsFormatTwoAndKeepsUnknownFields() throws IOException {
         JsonObject stored = new JsonObject(UNVERSIONED).put("future", Map.of("nested", 1));
         Path file = Files.writeString(directory.resolve(RUN), stored.encode());
-        HoldFiles files = new HoldFiles(directory);
+        ClientLockFiles files = new ClientLockFiles(directory);
         assertThat(files.load()).containsExactly(ENTRY);
         files.save(ENTRY);
         assertThat(new JsonObject(Files.readString(file)).getMap())
@@ -44,8 +44,8 @@ final class HoldFilesTest {
     void newerFormatIsReportedAndNotOverwritten() throws IOException {
         String newer = new JsonObject(UNVERSIONED).put("format", 3).encode();
         Path file = Files.writeString(directory.resolve(RUN), newer);
-        HoldFiles files = new HoldFiles(directory);
-        try (LogCapture log = new LogCapture(HoldFiles.class)) {
+        ClientLockFiles files = new ClientLockFiles(directory);
+        try (LogCapture log = new LogCapture(ClientLockFiles.class)) {
             assertThat(files.load()).isEmpty();
             assertThat(log.messages(Level.WARN)).singleElement().asString().contains("newer format 3");
         }
@@ -58,8 +58,8 @@ final class HoldFilesTest {
     void corruptFileIsReportedAndTheOthersAreRead(String content) throws IOException {
         Files.writeString(directory.resolve(RUN), UNVERSIONED);
         Path corrupt = Files.writeString(directory.resolve("other"), content, StandardCharsets.ISO_8859_1);
-        try (LogCapture log = new LogCapture(HoldFiles.class)) {
-            assertThat(new HoldFiles(directory).load()).containsExactly(ENTRY);
+        try (LogCapture log = new LogCapture(ClientLockFiles.class)) {
+            assertThat(new ClientLockFiles(directory).load()).containsExactly(ENTRY);
             assertThat(log.messages(Level.WARN)).singleElement().asString().contains(corrupt + " is corrupt");
         }
     }

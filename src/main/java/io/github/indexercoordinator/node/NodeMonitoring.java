@@ -34,9 +34,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the fleet monitor to the rest of a node. */
-final class FleetSide {
-    private static final Logger LOG = LoggerFactory.getLogger(FleetSide.class);
+/** Creates a node's {@link FleetMonitor}, feeds it the local problems, and passes its reports to metrics and workers. */
+final class NodeMonitoring {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeMonitoring.class);
 
     private final LiveConfiguration live;
     private final Supplier<List<RemovedJob>> retiring;
@@ -45,7 +45,7 @@ final class FleetSide {
     private final ForeignMessages foreignMessages;
     private List<String> loggedWarnings = List.of();
 
-    FleetSide(
+    NodeMonitoring(
             Vertx vertx,
             LiveConfiguration live,
             Servers servers,
@@ -110,8 +110,7 @@ final class FleetSide {
         retiring.get().forEach(job -> jobs.putIfAbsent(job.name(), job.settings()));
         monitor.snapshot()
                 .ifPresent(fleet -> Stream.concat(
-                                // Until the monitor's next round, a job that was just removed is among its configured
-                                // ones.
+                                // A job that was just removed counts as configured until the next poll.
                                 fleet.jobs().stream().filter(job -> RemovedJob.isRunning(job.lock())),
                                 fleet.removed().stream())
                         .forEach(job -> jobs.putIfAbsent(job.name(), job.settings())));

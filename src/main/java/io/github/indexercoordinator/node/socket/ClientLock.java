@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks of one program: an {@code exec} whose command is the program itself. Nobody ends it in time, so it is told until when it
- * may work, and counts as at work until then. Used from the door's context.
+ * The locks of one socket client, as an {@link Exec} whose work is the client itself. No guard can stop the client, so
+ * it receives a deadline, and counts as running until then. Used from the socket's context.
  */
-final class Hold implements Exec.Workload, GuardedProcess {
-    private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
+final class ClientLock implements Exec.Workload, GuardedProcess {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientLock.class);
 
     private final List<String> names;
     private final Optional<ClientIdentity> client;
-    private final HoldFiles files;
+    private final ClientLockFiles files;
     private final Timers timers;
     private final BootClock clock;
     private final Promise<Void> taken = Promise.promise();
@@ -40,7 +40,12 @@ final class Hold implements Exec.Workload, GuardedProcess {
     private boolean clientGone;
 
     /** @param client if it is known, the locks survive a node restart */
-    Hold(List<String> names, Optional<ClientIdentity> client, HoldFiles files, Timers timers, BootClock clock) {
+    ClientLock(
+            List<String> names,
+            Optional<ClientIdentity> client,
+            ClientLockFiles files,
+            Timers timers,
+            BootClock clock) {
         this.names = List.copyOf(names);
         this.client = client;
         this.files = files;
@@ -48,10 +53,9 @@ final class Hold implements Exec.Workload, GuardedProcess {
         this.clock = clock;
     }
 
-    /** Asks for the locks. */
-    Future<Exec.Result> take(Exec asked) {
-        exec = asked;
-        result = asked.run().onComplete(end -> {
+    Future<Exec.Result> acquire(Exec request) {
+        exec = request;
+        result = request.run().onComplete(end -> {
             if (end.failed()) {
                 taken.tryFail(end.cause());
             }
@@ -62,13 +66,13 @@ final class Hold implements Exec.Workload, GuardedProcess {
         return result;
     }
 
-    /** Completes once the locks are taken, or with why they are not. */
+    /** Completes once the locks are taken, or with the refusal. */
     Future<Optional<Exec.Result>> answer() {
         return Future.any(taken.future(), result)
                 .map(first -> taken.future().isComplete() ? Optional.empty() : Optional.of(result.result()));
     }
 
-    /** Frees the locks, or asks for them no more. Completes once that is done; never fails. */
+    /** Releases the locks, or stops waiting for them. Never fails. */
     Future<Void> release() {
         if (exec != null && !over()) {
             exec.signal("TERM");
@@ -95,7 +99,6 @@ final class Hold implements Exec.Workload, GuardedProcess {
         return client;
     }
 
-    /** The number of the run, larger than those of all runs before it. */
     String fence() {
         return fence;
     }
@@ -127,10 +130,10 @@ final class Hold implements Exec.Workload, GuardedProcess {
     @Override
     public void extend(GuardTerm term) {
         until = term.killBy();
-        client.ifPresent(identity -> files.save(new HoldFiles.Entry(names, token, until, identity)));
+        client.ifPresent(identity -> files.save(new ClientLockFiles.Entry(names, token, until, identity)));
     }
 
-    /** The lease is lost. The program may not know yet: it works until the moment that it was told. */
+    /** The lease is lost. The client may not know yet, and can work until its deadline. */
     @Override
     public void stop() {
         lost = true;

@@ -5,13 +5,13 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 
 /**
- * Refuses the commands of another fleet: where two shops share a host, or a node is down, whoever listens on the usual port would run
- * the other's job. Who sends no {@link #HEADER} is a person or a program that has named this node.
+ * Rejects a request from a command that is configured for a different fleet. If two shops share a host, the node on the
+ * default port could otherwise run the other shop's job. Requests without the header are accepted.
  *
- * @param fleet that of this node's configuration
+ * @param fleet this node's fleet id
  */
-public record FleetRule(String fleet) implements HttpRoutes {
-    /** Whom a command takes the node for. */
+public record FleetHeaderCheck(String fleet) implements HttpRoutes {
+    /** Carries the fleet id from the command's configuration. */
     public static final String HEADER = "Coordinator-Fleet";
 
     @Override
@@ -20,8 +20,8 @@ public record FleetRule(String fleet) implements HttpRoutes {
     }
 
     private void check(RoutingContext request) {
-        String meant = request.request().getHeader(HEADER);
-        if (meant != null && !meant.equals(fleet)) {
+        String expected = request.request().getHeader(HEADER);
+        if (expected != null && !expected.equals(fleet)) {
             throw new HttpException(
                     409,
                     "this node belongs to another fleet: its namespace or lock stores differ"

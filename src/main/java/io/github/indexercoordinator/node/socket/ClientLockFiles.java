@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One file for each set of socket locks, from which a restarted node resumes them. Meaningless after a reboot. */
-record HoldFiles(Path directory) {
-    private static final Logger LOG = LoggerFactory.getLogger(HoldFiles.class);
+record ClientLockFiles(Path directory) {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientLockFiles.class);
     /** Also the format of a file that names none. */
     private static final int FORMAT = 2;
 

@@ -24,11 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The command {@code exec} without a Java of its own: a small process asks here for the locks, starts the guard, and passes on what that and
- * we say. We renew, and free the locks when the guard has said that nothing of the command is alive. Used from the door's context.
+ * The node's side of an {@code exec} through the local socket. The client starts the guard and the command, and relays
+ * lines between the guard and the node. The node renews the lease, and releases the locks when the guard reports that
+ * all processes have exited. Used from the socket's context.
  */
-final class ExecCall implements Exec.Workload {
-    private static final Logger LOG = LoggerFactory.getLogger(ExecCall.class);
+final class RelayedCommand implements Exec.Workload {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayedCommand.class);
 
     private final LockTarget target;
     private final ExecMessages messages;
@@ -38,19 +39,19 @@ final class ExecCall implements Exec.Workload {
     private final RunPings pings;
     private final EventPublisher history;
     private final BootClock clock;
-    private final Consumer<String> lines;
+    private final Consumer<String> toClient;
     private @Nullable Exec exec;
-    private Future<Exec.Result> result = Future.failedFuture("not asked for yet");
+    private Future<Exec.Result> result = Future.failedFuture("not requested yet");
     private final RelayedGuard guard;
 
     /**
-     * One that has not asked yet.
+     * Takes no lock until {@link #acquire}.
      *
-     * @param resumes whether the command works already, under the locks of an earlier node
+     * @param resumes whether the command was started before the node restarted
      * @param locksInMemory whether the client must stop its command as soon as this node is gone
-     * @param lines takes each line for that process, without its end
+     * @param toClient sends a line to the client
      */
-    ExecCall(
+    RelayedCommand(
             LockTarget target,
             ExecMessages messages,
             boolean resumes,
@@ -59,7 +60,7 @@ final class ExecCall implements Exec.Workload {
             RunPings pings,
             EventPublisher history,
             BootClock clock,
-            Consumer<String> lines) {
+            Consumer<String> toClient) {
         this.target = target;
         this.messages = messages;
         this.resumes = resumes;
@@ -68,41 +69,39 @@ final class ExecCall implements Exec.Workload {
         this.pings = pings;
         this.history = history;
         this.clock = clock;
-        this.lines = lines;
-        this.guard = new RelayedGuard(lines, clock);
+        this.toClient = toClient;
+        this.guard = new RelayedGuard(toClient, clock);
     }
 
-    /** Asks for the locks. */
-    Future<Exec.Result> take(Exec asked) {
-        exec = asked;
-        result = asked.run();
+    Future<Exec.Result> acquire(Exec request) {
+        exec = request;
+        result = request.run();
         return result;
     }
 
-    /** Completes once the locks are free again, or with why they are not taken. */
+    /** Completes when the locks are released or refused. */
     Future<Exec.Result> result() {
         return result;
     }
 
-    /** What the process says: a line of ours again, or a word of the guard's. */
-    void hear(String line) {
-        guard.hear(line);
+    /** Receives the client's echo of a line, or a report from the guard. */
+    void onLine(String line) {
+        guard.onLine(line);
     }
 
-    /** Nobody is connected any more. */
-    void left() {
+    void onDisconnect() {
         if (!resumes) {
             requireNonNull(exec).cancel();
         }
-        guard.gone();
+        guard.onDisconnect();
     }
 
     @Override
     public GuardedProcess start(LastRun run, GuardTerm first) {
         if (!resumes) {
-            // If it hears nothing for so long, there is time yet to go on without us.
+            // After this long without a renewal, the client still has time to resume the lease elsewhere.
             long patience = first.killBy().minus(clock.now()).dividedBy(2).toSeconds() + 1;
-            lines.accept("guard " + patience + "\0" + (locksInMemory ? "INDEXER_LOCKS_IN_MEMORY=1\0" : "")
+            toClient.accept("guard " + patience + "\0" + (locksInMemory ? "INDEXER_LOCKS_IN_MEMORY=1\0" : "")
                     + String.join("\0", guards.recipe(target.command(run, List.of())))
                             .replace('\n', '\r'));
         }
@@ -127,24 +126,24 @@ final class ExecCall implements Exec.Workload {
 
     @Override
     public void storeMissing(String store, List<String> others) {
-        lines.accept("hint " + messages.storeMissing(store, Optional.empty(), others));
+        toClient.accept("hint " + messages.storeMissing(store, Optional.empty(), others));
     }
 
     @Override
     public void resultNotStored() {
-        lines.accept("note " + messages.resultNotStored());
+        toClient.accept("note " + messages.resultNotStored());
     }
 
     @Override
     public void leaseLost(Lease.Loss how) {
-        lines.accept("note " + messages.leaseLost(how));
+        toClient.accept("note " + messages.leaseLost(how));
     }
 
     @Override
     public void exited(GuardedProcess.Ending ending) {
         if (ending.killedChildren()) {
             LOG.atWarn().addKeyValue("indexer", target.primary()).log(ending.killedChildrenWarning());
-            lines.accept("note " + messages.about(ending.killedChildrenWarning()));
+            toClient.accept("note " + messages.about(ending.killedChildrenWarning()));
         }
     }
 }

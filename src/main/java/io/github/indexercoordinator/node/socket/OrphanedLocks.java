@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * Keeps the locks of clients that were connected before the node restarted, until each client reconnects or dies. Used
  * from the socket's context.
  */
-final class OrphanedHolds {
-    private static final Logger LOG = LoggerFactory.getLogger(OrphanedHolds.class);
+final class OrphanedLocks {
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanedLocks.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final Vertx vertx;
@@ -29,14 +29,14 @@ final class OrphanedHolds {
     private final Set<Orphan> orphans = new HashSet<>();
 
     private static final class Orphan {
-        private final Hold hold;
+        private final ClientLock hold;
         private final ClientIdentity client;
         /** Without a sign of life, the locks are kept until then. Never before the time promised to the client. */
         private Duration keepUntil;
         /** Until the client is seen alive, a free lifeline may only mean that the client never locked it. */
         private boolean seenAlive;
 
-        Orphan(Hold hold, HoldFiles.Entry entry) {
+        Orphan(ClientLock hold, ClientLockFiles.Entry entry) {
             this.hold = hold;
             client = entry.client();
             keepUntil = entry.until();
@@ -44,14 +44,14 @@ final class OrphanedHolds {
         }
     }
 
-    OrphanedHolds(Vertx vertx, BootClock clock, Lifelines lifelines) {
+    OrphanedLocks(Vertx vertx, BootClock clock, Lifelines lifelines) {
         this.vertx = vertx;
         this.clock = clock;
         this.lifelines = lifelines;
     }
 
-    void resumeAll(HoldFiles files, SocketLocks locks) throws IOException {
-        for (HoldFiles.Entry entry : files.load()) {
+    void resumeAll(ClientLockFiles files, SocketLocks locks) throws IOException {
+        for (ClientLockFiles.Entry entry : files.load()) {
             boolean dead = entry.client().visible() && entry.client().process().isEmpty();
             if (dead || entry.until().compareTo(clock.now()) < 0) {
                 files.delete(entry.token());
@@ -63,7 +63,7 @@ final class OrphanedHolds {
                 orphans.stream().map(orphan -> orphan.client.lifeline()).toList());
     }
 
-    private void resume(HoldFiles.Entry entry, SocketLocks locks) {
+    private void resume(ClientLockFiles.Entry entry, SocketLocks locks) {
         try {
             Orphan orphan = new Orphan(locks.resume(entry), entry);
             orphans.add(orphan);
@@ -74,7 +74,7 @@ final class OrphanedHolds {
     }
 
     /** Returns the locks of a client that has reconnected, and stops watching it. */
-    Optional<Hold> adopt(ClientIdentity client) {
+    Optional<ClientLock> adopt(ClientIdentity client) {
         Optional<Orphan> found = orphans.stream()
                 .filter(orphan -> orphan.client.sameClient(client))
                 .findFirst();

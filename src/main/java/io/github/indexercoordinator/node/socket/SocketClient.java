@@ -25,9 +25,9 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One program that is connected: each line it sends is answered by one, in their order. Used from the door's context. */
-final class Visitor {
-    /** As good as for ever, as long as somebody is there who waits. */
+/** Serves one connection to the local socket. Each request line gets one reply, in order. Used from the socket's context. */
+final class SocketClient {
+    /** The wait for a negative timeout. It ends when the client disconnects. */
     private static final Duration ENDLESS = Duration.ofDays(365);
 
     private static final String OK = "ok";
@@ -35,31 +35,31 @@ final class Visitor {
 
     private final NetSocket socket;
     private final String user;
-    private final DoorVerticle door;
+    private final DoorVerticle server;
     private final SocketLocks locks;
-    private final OrphanedHolds orphans;
+    private final OrphanedLocks orphans;
     private final Lifelines lifelines;
-    private Future<?> last = Future.succeededFuture();
-    private int waiting;
+    private Future<?> lastReply = Future.succeededFuture();
+    private int pendingRequests;
     private Optional<ClientIdentity> client = Optional.empty();
     private String program;
     private String errorKind = "none";
     private String lifeline = "";
-    private @Nullable Hold hold;
-    private @Nullable ExecCall call;
-    private boolean gone;
+    private @Nullable ClientLock lock;
+    private @Nullable RelayedCommand command;
+    private boolean disconnected;
 
-    /** @param user who is connected, as the kernel says */
-    Visitor(
+    /** @param user the client's user, as the kernel reports it */
+    SocketClient(
             NetSocket socket,
             String user,
-            DoorVerticle door,
+            DoorVerticle server,
             SocketLocks locks,
-            OrphanedHolds orphans,
+            OrphanedLocks orphans,
             Lifelines lifelines) {
         this.socket = socket;
         this.user = user;
-        this.door = door;
+        this.server = server;
         this.locks = locks;
         this.orphans = orphans;
         this.lifelines = lifelines;
@@ -67,65 +67,66 @@ final class Visitor {
     }
 
     void listen() {
-        RecordParser lines = RecordParser.newDelimited("\n", this::heard).maxRecordSize(Limits.DOOR_LINE_BYTES);
-        lines.exceptionHandler(tooLong -> leave());
+        RecordParser lines = RecordParser.newDelimited("\n", this::onLine).maxRecordSize(Limits.DOOR_LINE_BYTES);
+        lines.exceptionHandler(tooLong -> disconnect());
         socket.handler(lines);
     }
 
-    /** Whether nothing would be lost if it went. */
-    boolean idle() {
-        return waiting == 0 && (hold == null || hold.over());
+    /** Whether it has neither a lock nor a request in progress. */
+    boolean isIdle() {
+        return pendingRequests == 0 && (lock == null || lock.over());
     }
 
-    void leave() {
-        socket.close().onFailure(gone -> {});
+    void disconnect() {
+        socket.close().onFailure(disconnected -> {});
     }
 
-    /** The connection is closed: its locks are free. */
-    void left() {
-        gone = true;
+    /** Releases the client's locks. Those of a running command are left to expire. */
+    void onDisconnect() {
+        disconnected = true;
         lifelines.remove(lifeline);
-        if (call != null) {
-            call.left();
+        if (command != null) {
+            command.onDisconnect();
         }
-        if (hold != null) {
-            hold.releaseWithoutResult().onFailure(never -> {});
+        if (lock != null) {
+            lock.releaseWithoutResult().onFailure(never -> {});
         }
     }
 
-    /** Never stops reading, for only who reads hears that a program has gone. */
-    private void heard(Buffer line) {
-        if (call != null) {
-            call.hear(line.toString());
+    /** Never pauses the socket, because a disconnect is detected only by reading. */
+    private void onLine(Buffer line) {
+        if (command != null) {
+            command.onLine(line.toString());
             return;
         }
-        waiting++;
-        if (line.length() > Limits.DOOR_LINE_BYTES || waiting > Limits.DOOR_LINES || socket.writeQueueFull()) {
-            leave();
+        pendingRequests++;
+        if (line.length() > Limits.DOOR_LINE_BYTES || pendingRequests > Limits.DOOR_LINES || socket.writeQueueFull()) {
+            disconnect();
             return;
         }
         String[] words = line.toString().strip().split("\\s+", 2);
-        last = last.transform(before -> answer(words[0], words.length > 1 ? words[1] : ""))
+        lastReply = lastReply
+                .transform(before -> answer(words[0], words.length > 1 ? words[1] : ""))
                 .onFailure(failure -> errorKind = RequestError.kindOf(failure))
                 .otherwise(failure -> "error " + PrintableText.escaped(String.valueOf(failure.getMessage())))
                 .onSuccess(answer -> {
-                    waiting--;
-                    socket.write(answer + "\n").onFailure(gone -> {});
+                    pendingRequests--;
+                    socket.write(answer + "\n").onFailure(disconnected -> {});
                 });
     }
 
-    private Future<String> answer(String what, String rest) {
-        if (gone) {
+    private Future<String> answer(String verb, String rest) {
+        if (disconnected) {
             return Future.failedFuture("the client has disconnected");
         }
         try {
-            return switch (what) {
+            return switch (verb) {
                 case "process" -> process(rest.split("\\s+", 2));
                 case "lock" -> lock(List.of(rest.split("\\s+")));
                 case "held" -> Future.succeededFuture(held());
                 case "unlock" -> {
-                    String had = hold != null && hold.held() ? OK : NO;
-                    yield unlock().map(had);
+                    String reply = lock != null && lock.held() ? OK : NO;
+                    yield unlock().map(reply);
                 }
                 case "exec" -> exec(List.of(rest.split("\\s+")), Optional.empty());
                 case "resume" -> resume(List.of(rest.split("\\s+")));
@@ -133,20 +134,20 @@ final class Visitor {
                 case "resume-slot" -> resumeSlot(List.of(rest.split("\\s+")));
                 case "trigger" -> trigger(List.of(rest.split("\\s+")));
                 case "recovering" ->
-                    Future.succeededFuture(door.restartWait(rest)
+                    Future.succeededFuture(server.restartWait(rest)
                             .map(reason -> OK + " " + reason)
                             .orElse(NO));
                 case "page" -> page(List.of(rest.split("\\s+")));
-                case "status" -> door.status(rest).map(status -> OK + " " + status);
+                case "status" -> server.status(rest).map(status -> OK + " " + status);
                 case "error-kind" -> Future.succeededFuture(OK + " " + errorKind);
                 default ->
                     Future.failedFuture(new RequestError(
                             RequestError.Kind.UNSUPPORTED,
-                            "unknown request \"" + PrintableText.excerpt(what)
+                            "unknown request \"" + PrintableText.excerpt(verb)
                                     + "\"; use lock, held, unlock, process, trigger, status or page"));
             };
         } catch (NumberFormatException e) {
-            return Future.failedFuture(what + " needs a number as its first argument");
+            return Future.failedFuture(verb + " needs a number as its first argument");
         } catch (IOException e) {
             return Future.failedFuture("cannot create a lifeline next to the socket: " + e);
         }
@@ -155,11 +156,11 @@ final class Visitor {
     /** Identifies the client, and gives it back the locks that it held before the node restarted. */
     private Future<String> process(String[] words) throws IOException {
         ClientIdentity identity = ClientIdentity.of(Long.parseLong(words[0]), words.length > 1 ? words[1] : "", user);
-        Optional<Hold> adopted = hold == null ? orphans.adopt(identity) : Optional.empty();
+        Optional<ClientLock> adopted = lock == null ? orphans.adopt(identity) : Optional.empty();
         if (adopted.isPresent()) {
-            hold = adopted.get();
+            lock = adopted.get();
             lifelines.remove(lifeline);
-            lifeline = hold.client().orElseThrow().lifeline();
+            lifeline = lock.client().orElseThrow().lifeline();
         }
         if (!identity.visible() && lifeline.isEmpty()) {
             lifeline = lifelines.create();
@@ -174,42 +175,45 @@ final class Visitor {
         double seconds = Double.parseDouble(words.get(0));
         Duration patience = seconds < 0 ? ENDLESS : Duration.ofMillis((long) (1000 * seconds));
         List<String> names = names(words);
-        if (hold != null && hold.held()) {
-            return hold.names().containsAll(names)
+        if (lock != null && lock.held()) {
+            return lock.names().containsAll(names)
                     ? Future.succeededFuture(held())
-                    : Future.failedFuture("this connection already holds " + String.join(", ", hold.names())
+                    : Future.failedFuture("this connection already holds " + String.join(", ", lock.names())
                             + "; lock all names at once, or open another connection");
         }
         return unlock().compose(free -> {
-            if (gone) {
+            if (disconnected) {
                 return Future.failedFuture("the client has disconnected");
             }
-            Hold asked = locks.lock(names, patience, client, program);
-            hold = asked;
-            return asked.answer().map(refusal -> refusal.map(Visitor::refused).orElseGet(() -> held()));
+            ClientLock requested = locks.lock(names, patience, client, program);
+            lock = requested;
+            return requested
+                    .answer()
+                    .map(refusal -> refusal.map(SocketClient::refused).orElseGet(() -> held()));
         });
     }
 
     /** What {@code status} prints, with tabs between the lines. */
     private Future<String> page(List<String> words) {
-        return door.page(words.subList(1, words.size()), words.get(0).equals("colour"))
+        return server.page(words.subList(1, words.size()), words.get(0).equals("colour"))
                 .map(lines -> OK + " " + String.join("\t", lines));
     }
 
-    /** Answered when the command has ended. Until then each line here is for its guard, or from it. */
+    /** Replies when the command has exited. Until then, the connection carries the guard's lines. */
     private Future<String> exec(List<String> names, Optional<String> resumed) {
-        return relay(locks.exec(names, resumed, this::send), Visitor::refused);
+        return relay(locks.exec(names, resumed, this::send), SocketClient::refused);
     }
 
-    private Future<String> relay(ExecCall asked, Function<Result, String> refusal) {
-        call = asked;
-        return asked.result()
+    private Future<String> relay(RelayedCommand requested, Function<Result, String> refusal) {
+        command = requested;
+        return requested
+                .result()
                 .map(result -> result instanceof Result.Ended ? OK : refusal.apply(result))
-                .onComplete(over -> call = null);
+                .onComplete(over -> command = null);
     }
 
     private void send(String line) {
-        socket.write(line + "\n").onFailure(gone -> {});
+        socket.write(line + "\n").onFailure(disconnected -> {});
     }
 
     /** One try of {@code exec --slot}. The client repeats the same line for as long as it waits. */
@@ -223,14 +227,14 @@ final class Visitor {
             return Future.failedFuture("UNIX_TIME " + calledTime + " is in the future; check the caller's clock");
         }
         double uptime = Double.parseDouble(words.get(2));
-        if (!(uptime >= 0 && uptime <= door.uptime().plus(Limits.SLOT_AHEAD).toSeconds())) {
+        if (!(uptime >= 0 && uptime <= server.uptime().plus(Limits.SLOT_AHEAD).toSeconds())) {
             return Future.failedFuture("UPTIME must be the first number of /proc/uptime at the time of the call");
         }
         String id = new TriggerSlot(Duration.ofSeconds(Long.parseLong(words.get(0)))).id(calledTime);
         Duration calledAt = Duration.ofMillis((long) (1000 * uptime)).plus(BootClock.STEP);
-        String job = door.indexer(words.get(3)).id();
-        ExecCall asked = locks.slot(job, new SlotCall(id, calledAt, user, canStart), this::send);
-        return relay(asked, result -> slotRefused(result, new ExecMessages(List.of(job))));
+        String job = server.indexer(words.get(3)).id();
+        RelayedCommand requested = locks.slot(job, new SlotCall(id, calledAt, user, canStart), this::send);
+        return relay(requested, result -> slotRefused(result, new ExecMessages(List.of(job))));
     }
 
     private static String slotRefused(Result why, ExecMessages messages) {
@@ -252,12 +256,12 @@ final class Visitor {
     private Future<String> resumeSlot(List<String> words) {
         return words.size() == 2
                 ? relay(
-                        locks.resumeSlot(door.indexer(words.get(1)).id(), words.get(0), user, this::send),
-                        Visitor::refused)
+                        locks.resumeSlot(server.indexer(words.get(1)).id(), words.get(0), user, this::send),
+                        SocketClient::refused)
                 : Future.failedFuture("usage: resume-slot OWNER JOB");
     }
 
-    /** The same for a command that an earlier node has kept the locks for: they are its user's, who could as well end it. */
+    /** Continues an {@code exec} after a node restart. The node's user is trusted, because it could kill the command too. */
     private Future<String> resume(List<String> words) {
         return user.equals(System.getProperty("user.name"))
                 ? exec(words.subList(1, words.size()), Optional.of(words.get(0)))
@@ -265,9 +269,9 @@ final class Visitor {
     }
 
     private Future<String> trigger(List<String> words) {
-        return door.trigger(names(words), triggerId(words.get(0))).map(decisions -> {
-            boolean heard = decisions.stream().allMatch(TriggerDecisions::confirms);
-            return (heard ? OK : NO) + " " + new JsonArray(decisions).encode();
+        return server.trigger(names(words), triggerId(words.get(0))).map(decisions -> {
+            boolean confirmed = decisions.stream().allMatch(TriggerDecisions::confirms);
+            return (confirmed ? OK : NO) + " " + new JsonArray(decisions).encode();
         });
     }
 
@@ -282,21 +286,21 @@ final class Visitor {
                 : new TriggerSlot(slot).id(InstantSource.system().instant());
     }
 
-    /** Behind a number. */
+    /** The lock or job names, which follow the first argument. */
     private static List<String> names(List<String> words) {
         return words.subList(1, words.size()).stream().distinct().toList();
     }
 
     private static String refused(Result why) {
         if (why instanceof Result.Held held) {
-            return NO + " " + text(held.holder());
+            return NO + " " + describe(held.holder());
         }
         Optional<String> reason = why instanceof Result.Unanswered unanswered ? unanswered.reason() : Optional.empty();
         return "silent no lock store responds" + reason.map(text -> ": " + text).orElse("");
     }
 
     /** {@code price is held by web2 for 53 s}. */
-    private static String text(Holder holder) {
+    private static String describe(Holder holder) {
         String who = holder.node().orElseGet(() -> PrintableText.excerpt(holder.ownerToken()));
         return holder.name() + " is held by " + who
                 + holder.remainingTtl()
@@ -305,14 +309,14 @@ final class Visitor {
     }
 
     private String held() {
-        return hold == null || !hold.held()
+        return lock == null || !lock.held()
                 ? NO
-                : OK + " " + BigDecimal.valueOf(hold.until().toMillis(), 3) + " " + hold.fence();
+                : OK + " " + BigDecimal.valueOf(lock.until().toMillis(), 3) + " " + lock.fence();
     }
 
     private Future<Void> unlock() {
-        Hold held = hold;
-        hold = null;
+        ClientLock held = lock;
+        lock = null;
         return held == null ? Future.succeededFuture() : held.release();
     }
 }

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads the details of a status report, and job output, from the configured servers. */
-public record ServerDetails(Configuration configuration, Servers servers) implements StatusDetails {
+/** Reads what {@code status} shows besides the jobs: skip counts, socket locks, Magento backlogs and job output. */
+public record StatusDetailsReader(Configuration configuration, Servers servers) implements StatusDetails {
     /** Together with the current hour, one day. */
     private static final Duration HOURS_BEFORE = Duration.ofHours(23);
 

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Builds the sources of the history that use a process's store connections. */
-public record Histories(Vertx vertx, Configuration configuration, StoreConnections stores) {
+/** Assembles a {@link FleetHistory} from the Redis streams, the jobs' ledgers and the other nodes' output. */
+public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConnections stores) {
     /** How long to wait for a node's output. It allows for a node that has to read a slow disk. */
     private static final Duration RELAY_PATIENCE = Duration.ofSeconds(5);
 
