@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.host.UntrustedFile;
 import java.time.Duration;
 
 /**
@@ -84,7 +85,8 @@ public final class Limits {
     public static final int OUTPUT_CHUNK_BYTES = 256 << 10;
 
     public static final int CONFIGURATION_BYTES = 1 << 20;
-
+    /** A file that another user may have written, and what Magento or PHP answer. */
+    public static final int FILE_BYTES = UntrustedFile.MAX_BYTES;
     /** For PHP to work out a file. */
     public static final Duration PHP_TIME = Duration.ofSeconds(5);
     /** For Magento to name its indexers: a cold start takes seconds, and longer on a machine under load. */
