@@ -824,18 +824,18 @@
               <execution>
                 <id>default-test</id>
                 <configuration>
-                  <excludedGroups>jazzer</excludedGroups>
+                  <excludedGroups>jazzer,mutation</excludedGroups>
                 </configuration>
               </execution>
               <execution>
-                <!-- Jazzer instruments the classes of its JVM, which would slow the other tests down. -->
-                <id>fuzz</id>
+                <!-- These tests load changed classes, whose code is discarded before optimizing it would pay. -->
+                <id>changed-code</id>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
                   <argLine>${surefire.argLine} -XX:TieredStopAtLevel=1</argLine>
-                  <excludedGroups>!jazzer</excludedGroups>
+                  <excludedGroups>!jazzer &amp; !mutation</excludedGroups>
                 </configuration>
               </execution>
             </executions>

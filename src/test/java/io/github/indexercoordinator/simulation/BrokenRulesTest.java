@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -30,10 +32,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  * scripts/simulate --broken} runs it.
  */
 @Tag("slow")
+@Tag("mutation")
 final class BrokenRulesTest {
     private static final String HOUSE = "io.github.indexercoordinator.";
     private static final int SCHEDULES = 2_000;
-    private static final long BATCH = 200;
+    private static final long BATCH = 25;
     private static final long HISTORY_BATCH = 5;
     private static final Pattern BAD = Pattern.compile("overlap|lost|fence|twice|without|lock for");
     private static final Map<String, Map<String, Long>> USUAL = new ConcurrentHashMap<>();
@@ -72,13 +75,12 @@ final class BrokenRulesTest {
         // A broken job policy shows in many schedules, so fewer are enough.
         long schedules = Fleet.of(fleet).atMostOnce() || Fleet.of(fleet).followsUp() ? SCHEDULES / 10 : SCHEDULES;
         compile(type, right, wrong);
-        Map<String, Long> broken = simulateUntil("FAULT", fleet, schedules, BATCH);
-        if (!has(broken, "FAULT")) {
-            Map<String, Long> usual = USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, 1, schedules));
-            assertTrue(
-                    broken.keySet().stream().anyMatch(what -> isWorse(what, broken, usual)),
-                    () -> "nobody notices: " + broken + "\nusually: " + new TreeMap<>(usual));
-        }
+        // The correct code's counts cover all schedules, so a part of the broken code's that exceeds them is enough.
+        Predicate<Map<String, Long>> isNoticed = broken -> has(broken, "FAULT")
+                || broken.entrySet().stream()
+                        .anyMatch(found -> isWorse(found.getKey(), found.getValue(), fleet, schedules));
+
+        assertThat(simulateUntil(isNoticed, fleet, schedules, BATCH)).matches(isNoticed);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -92,7 +94,8 @@ final class BrokenRulesTest {
             })
     void isNoticedAmongDueRuns(String rule, String type, String right, String wrong, String fault) throws Exception {
         compile(type, right, wrong);
-        Map<String, Long> broken = simulateUntil(fault, Topology.ONE_STORE.fleet(), SCHEDULES, HISTORY_BATCH);
+        Map<String, Long> broken =
+                simulateUntil(found -> has(found, fault), Topology.ONE_STORE.fleet(), SCHEDULES, HISTORY_BATCH);
         assertTrue(has(broken, fault), () -> "not detected: " + broken);
     }
 
@@ -106,19 +109,21 @@ final class BrokenRulesTest {
             })
     void isNoticedWithTwoStores(String rule, String type, String right, String wrong, String fault) throws Exception {
         compile(type, right, wrong);
-        Map<String, Long> broken = simulateUntil(fault, Topology.REDIS_AND_MYSQL.fleet(), SCHEDULES, HISTORY_BATCH);
+        Map<String, Long> broken =
+                simulateUntil(found -> has(found, fault), Topology.REDIS_AND_MYSQL.fleet(), SCHEDULES, HISTORY_BATCH);
         assertTrue(has(broken, fault), () -> "not detected: " + broken);
     }
 
-    /** Counts the findings of the broken code, and stops after the batch in which one starts with this pattern. */
-    private Map<String, Long> simulateUntil(String finding, String fleet, long schedules, long batch)
+    /** Counts the findings of the broken code, and stops after the batch that reveals it. */
+    private Map<String, Long> simulateUntil(
+            Predicate<Map<String, Long>> isNoticed, String fleet, long schedules, long batch)
             throws IOException, ReflectiveOperationException {
         Map<String, Long> found = new TreeMap<>();
         try (URLClassLoader loader = new Broken(classes)) {
             Method counts = loader.loadClass(Simulate.class.getName())
                     .getDeclaredMethod("counts", String.class, long.class, long.class);
             counts.setAccessible(true);
-            for (long first = 1; first <= schedules && !has(found, finding); first += batch) {
+            for (long first = 1; first <= schedules && !isNoticed.test(found); first += batch) {
                 ((Map<?, ?>) counts.invoke(null, fleet, first, batch))
                         .forEach((what, times) -> found.merge((String) what, (Long) times, Long::sum));
             }
@@ -131,9 +136,15 @@ final class BrokenRulesTest {
         return found.keySet().stream().anyMatch(what -> start.matcher(what).lookingAt());
     }
 
-    /** Whether a documented exception occurs far more often than usual. */
-    private static boolean isWorse(String what, Map<String, Long> broken, Map<String, Long> usual) {
-        return BAD.matcher(what).find() && broken.getOrDefault(what, 0L) > 2 * usual.getOrDefault(what, 0L) + 10;
+    /** Whether a documented exception occurs far more often than with the correct code. */
+    private static boolean isWorse(String what, long times, String fleet, long schedules) {
+        return BAD.matcher(what).find()
+                && times > 10
+                && times
+                        > 10
+                                + 2
+                                        * USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, 1, schedules))
+                                                .getOrDefault(what, 0L);
     }
 
     private void compile(String type, String right, String wrong) throws IOException {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The classes that decide, race, hold and run, through many faults. {@code scripts/simulate} has more, and tells a single schedule. */
@@ -56,5 +57,21 @@ final class SimulationTest {
         assertTrue(
                 500 * found.of("unneeded run, without a fault") <= found.of("runs"),
                 () -> "too much is run twice: " + found.lines());
+    }
+
+    /** Continues after the seeds of this class and of {@code DueRunsTest}, while the JVM is warm. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+        # These fleets' guarantees have no exception.
+        mysql              ~ 2051 ~ 20000
+        mysql,queue        ~ 2051 ~ 20000
+        redis+mysql!       ~ 2051 ~ 20000
+        redis+mysql!,queue ~ 2051 ~ 20000
+        due                ~ 101  ~ 1500
+        due,redis+mysql    ~ 51   ~ 500
+        due,redlock        ~ 26   ~ 500
+        """)
+    void laterSeedsHaveNoFault(String fleet, long first, long last) {
+        assertThat(Simulate.found(fleet, first, last - first + 1).faults()).isEmpty();
     }
 }
