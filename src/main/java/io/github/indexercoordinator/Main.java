@@ -1,7 +1,7 @@
 package io.github.indexercoordinator;
 
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.cli.ProcessEncoding;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
@@ -32,7 +32,7 @@ public final class Main {
         ConfigurationSource source =
                 ConfigurationLoader.ofProcess(MagentoInstallations.ofProcess().forArguments(List.of(args)));
         return CommandLines.create(
-                source, node(clock, source), new HostParts(clock, System.getenv(), () -> launcher(clock)));
+                source, node(clock, source), new CliEnvironment(clock, System.getenv(), () -> launcher(clock)));
     }
 
     private static ForegroundNode node(BootClock clock, ConfigurationSource source) {

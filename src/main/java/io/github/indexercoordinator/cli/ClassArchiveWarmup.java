@@ -59,7 +59,7 @@ public final class ClassArchiveWarmup {
                 new ConfigurationLoader(Map.of(), Path.of(arguments[1]), List.of(), () -> "warmup");
         BootClock clock = SystemBootClock.ofThisHost();
         GuardLauncher launcher = new GuardLauncher(GuardTools.find(), clock);
-        CommandLines.create(loader, configuration -> 0, new HostParts(clock, Map.of(), () -> launcher))
+        CommandLines.create(loader, configuration -> 0, new CliEnvironment(clock, Map.of(), () -> launcher))
                 .parseArgs("status", "job");
         startAndStopNode(
                 loader.load(Files.writeString(Path.of(arguments[1], "warmup.yaml"), NODE_WITHOUT_STORES)),

@@ -28,7 +28,7 @@ public final class CommandLines {
     private CommandLines() {}
 
     /** A command line with all commands; {@code execute} returns the exit code and never throws. */
-    public static CommandLine create(ConfigurationSource source, NodeRunner nodes, HostParts host) {
+    public static CommandLine create(ConfigurationSource source, NodeRunner nodes, CliEnvironment host) {
         CoordinatorCommand root = new CoordinatorCommand(source, host);
         CommandLine exec = new CommandLine(new ExecCommand(root));
         CommandLine all = new CommandLine(root)

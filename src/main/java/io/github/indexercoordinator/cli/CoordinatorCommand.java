@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
         })
 final class CoordinatorCommand {
     private final ConfigurationSource source;
-    private final HostParts host;
+    private final CliEnvironment host;
 
     @Option(
             names = {"-c", "--config"},
@@ -61,12 +61,12 @@ final class CoordinatorCommand {
 
     private @Nullable Path read;
 
-    CoordinatorCommand(ConfigurationSource source, HostParts host) {
+    CoordinatorCommand(ConfigurationSource source, CliEnvironment host) {
         this.source = source;
         this.host = host;
     }
 
-    HostParts host() {
+    CliEnvironment host() {
         return host;
     }
 

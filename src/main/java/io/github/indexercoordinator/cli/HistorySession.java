@@ -43,7 +43,7 @@ final class HistorySession {
     static <T> Future<T> read(
             Vertx vertx,
             Configuration configuration,
-            HostParts host,
+            CliEnvironment host,
             NodeTarget target,
             Function<FleetHistory, Future<T>> reader) {
         Servers servers = Servers.ofCommand(vertx, configuration, host.clock());
@@ -72,7 +72,7 @@ final class HistorySession {
     }
 
     private static FleetHistory.Local sources(
-            Vertx vertx, Configuration configuration, HostParts host, NodeTarget target, History node) {
+            Vertx vertx, Configuration configuration, CliEnvironment host, NodeTarget target, History node) {
         Path state = StateFolder.usual(host.environment(), Path.of(System.getProperty("user.home")));
         Optional<History> disk = Optional.of(DiskHistory.directory(state, configuration))
                 .filter(Files::isReadable)

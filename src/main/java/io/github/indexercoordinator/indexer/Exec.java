@@ -59,22 +59,22 @@ public final class Exec {
      * A request for locks.
      *
      * @param patience how long to wait for them
-     * @param silence how long to keep waiting while the lock stores are down
+     * @param outageTimeout how long to keep waiting while the lock stores are down
      * @param resumes whether to continue the run that an earlier process started under the first token
      * @param slot present for {@code exec --slot}
      */
     public record Order(
             LockTarget target,
             Duration patience,
-            Duration silence,
+            Duration outageTimeout,
             RunInfo info,
             boolean resumes,
             Optional<Slot> slot) {
         /** As long as a trigger waits for the lock stores. */
         private static final Duration SLOT_STORE_PATIENCE = Duration.ofSeconds(2);
 
-        public Order(LockTarget target, Duration patience, Duration silence, RunInfo info, boolean resumes) {
-            this(target, patience, silence, info, resumes, Optional.empty());
+        public Order(LockTarget target, Duration patience, Duration outageTimeout, RunInfo info, boolean resumes) {
+            this(target, patience, outageTimeout, info, resumes, Optional.empty());
         }
 
         /**
@@ -290,15 +290,15 @@ public final class Exec {
                     ? RunResult.of(ending.exitCode(), order.target().successCodes())
                     : RunResult.of(ending.exitCode());
             exit = Optional.of(own).filter(code -> workload.hasResult());
-            LastRun over;
+            LastRun ended;
             if (stopped || exit.isEmpty()) {
-                over = endedAs(stopped ? RunOutcome.LOCK_LOST : RunOutcome.INTERRUPTED);
+                ended = endedAs(stopped ? RunOutcome.LOCK_LOST : RunOutcome.INTERRUPTED);
             } else {
-                over = own.succeeded()
+                ended = own.succeeded()
                         ? endedAs(RunOutcome.SUCCEEDED)
                         : run.execFailed(ending.exitCode(), wallClock.millis());
             }
-            return release(over).map(released -> {
+            return release(ended).map(released -> {
                 if (!work.isResultStored()) {
                     workload.resultNotStored();
                 }
@@ -318,19 +318,19 @@ public final class Exec {
             return run.execEnded(outcome, wallClock.millis());
         }
 
-        private Future<Boolean> release(LastRun over) {
+        private Future<Boolean> release(LastRun ended) {
             return work.finish().compose(safe -> {
-                RunOutcome outcome = over.info().outcome();
+                RunOutcome outcome = ended.info().outcome();
                 CoordinatorEvent event = events.released(
-                        over, work.stores(), outcome, exit, worked, worked, Optional.empty(), work.killedChildren());
+                        ended, work.stores(), outcome, exit, worked, worked, Optional.empty(), work.killedChildren());
                 workload.happened(event);
-                if (!slotRun || over.info().neverStarted()) {
-                    return work.release(over, ledger -> ledger.ended(over, false), events.announcement(over, event));
+                if (!slotRun || ended.info().neverStarted()) {
+                    return work.release(ended, ledger -> ledger.ended(ended, false), events.announcement(ended, event));
                 }
                 workload.slotRunEnded(outcome.succeeded());
                 Settlement settlement =
-                        Settlement.ofSlotRun(over, outcome, order.target().dependents());
-                return work.release(over, settlement.change(), events.announcement(over, event));
+                        Settlement.ofSlotRun(ended, outcome, order.target().dependents());
+                return work.release(ended, settlement.change(), events.announcement(ended, event));
             });
         }
 

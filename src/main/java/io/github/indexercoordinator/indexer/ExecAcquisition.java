@@ -105,7 +105,7 @@ final class ExecAcquisition {
         return order.resumes() && !cancelled ? Future.succeededFuture() : race.close();
     }
 
-    /** Lets jobs start again that a waiting deployment has held back. */
+    /** Unblocks the jobs that a waiting deployment has held back. */
     Future<Void> endReservation() {
         return reservation.map(DeploymentReservation::stop).orElseGet(Future::succeededFuture);
     }
@@ -139,7 +139,7 @@ final class ExecAcquisition {
     }
 
     private Future<Void> onUnanswered(Optional<String> reason) {
-        Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.silence())));
+        Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.outageTimeout())));
         return left.isZero() ? giveUp(new Result.Unanswered(reason)) : retryIn(shorter(slowPoll(), left));
     }
 
@@ -159,17 +159,17 @@ final class ExecAcquisition {
         if (order.resumes() || outcome.holder().isEmpty()) {
             return retryIn(shorter(slowPoll(), left));
         }
-        Duration latest =
+        Duration retryBy =
                 shorter(deadline, lastResponse.plus(outcome.blockedFor()).plusMillis(1));
         return reservation
                 .map(DeploymentReservation::start)
                 .orElseGet(Future::succeededFuture)
                 .andThen(reserved -> onWait.accept(outcome.holders()))
                 .compose(reserved -> isNextInLine(outcome.holder().get(), left))
-                .compose(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(latest))));
+                .compose(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(retryBy))));
     }
 
-    /** A deployment also holds the job's own lock, but only its own lock shows what it is. */
+    /** Prefers the deployment lock: a deployment holds the job's lock too, but that lock does not identify it. */
     private static Optional<Holder> blocker(RaceOutcome.Refused outcome) {
         return outcome.holders().stream()
                 .filter(holder -> holder.name().equals(Deployment.LOCK))

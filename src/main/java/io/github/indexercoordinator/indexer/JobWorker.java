@@ -584,7 +584,7 @@ public final class JobWorker {
     }
 
     private PollPolicy pollPolicy() {
-        return new PollPolicy(setup.job().ttl(), setup.race().recoveryTime(), resources.hears(), pinned());
+        return new PollPolicy(setup.job().ttl(), setup.race().recoveryTime(), resources.receivesEvents(), pinned());
     }
 
     private RunEvents events() {

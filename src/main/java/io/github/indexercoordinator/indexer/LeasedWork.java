@@ -170,7 +170,7 @@ final class LeasedWork implements Lease.Listener {
         GuardedProcess target = process;
         if (target != null) {
             mayHaveLeftStatements = true;
-            host.onContext(connections.noteBeforeInterrupt(target, patience))
+            host.onContext(connections.recordBeforeInterrupt(target, patience))
                     .onComplete(noted -> action.accept(target));
         }
     }
@@ -182,7 +182,7 @@ final class LeasedWork implements Lease.Listener {
     Future<Void> finish() {
         lease.stop();
         Optional<Future<Boolean>> cleanup =
-                mayHaveLeftStatements ? connections.end(lease.validUntil()) : Optional.empty();
+                mayHaveLeftStatements ? connections.killSessions(lease.validUntil()) : Optional.empty();
         return host.onContext(cleanup.orElseGet(() -> Future.succeededFuture(true)))
                 .transform(gone -> {
                     if (!Boolean.TRUE.equals(gone.result())) {
@@ -255,7 +255,7 @@ final class LeasedWork implements Lease.Listener {
             process.extend(GuardTerm.of(until, killGrace));
         }
         if (process != null) { // extend may have found that the process is gone
-            connections.note(process);
+            connections.record(process);
         }
         owner.renewed(until);
     }

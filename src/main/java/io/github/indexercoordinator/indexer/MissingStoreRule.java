@@ -13,11 +13,11 @@ import java.util.function.BooleanSupplier;
  * stores is unknown to the other, which would grant a second one if the first store failed. Used from the job's context.
  */
 final class MissingStoreRule {
-    /** The other nodes' heartbeats may be outdated, and those nodes may be unable to start the job. */
+    /** Limits the wait for better nodes, whose heartbeats may be outdated or which may be unable to start the job. */
     private static final Duration HEAD_START = Duration.ofSeconds(30);
 
-    /** A node that holds back a run polls more often than this. In a longer gap, no node could start the run. */
-    private static final Duration LONGEST_GAP = Duration.ofSeconds(5);
+    /** Caps the wait counted between polls. Polls are more frequent, so a longer gap means no node could start it. */
+    private static final Duration MAX_COUNTED_GAP = Duration.ofSeconds(5);
 
     private final Optional<String> requiredStore;
     private final BooleanSupplier betterNodeExists;
@@ -62,7 +62,7 @@ final class MissingStoreRule {
     private Duration waited(Ledger ledger, LockObservation locks) {
         return wait.filter(earlier -> earlier.afterFence() == ledger.fence())
                 .map(earlier -> earlier.length()
-                        .plus(Collections.min(List.of(locks.readAt().minus(earlier.checkedAt()), LONGEST_GAP))))
+                        .plus(Collections.min(List.of(locks.readAt().minus(earlier.checkedAt()), MAX_COUNTED_GAP))))
                 .orElse(Duration.ZERO);
     }
 

@@ -50,14 +50,14 @@ final class Run implements Lease.Listener {
     private final RunOutput output;
     private final Duration startedAt;
 
-    /** A job with a command replaces this plan of a handler, to which {@code successCodes} do not apply. */
+    /** The default is for a handler job, which ignores {@code successCodes}. A command job replaces it. */
     private volatile RunPlan plan = RunPlan.of(List.of(), List.of(0));
 
-    /** Counts toward the limit of attempts like a node's death, because each rerun would probably fail in the same way. */
+    /** A guard failure counts toward the attempt limit like a node crash, because a rerun would probably fail too. */
     private boolean guardFailed;
 
     /** The outcome of a run that is stopped before its plan is done. */
-    private @Nullable RunOutcome stopping;
+    private @Nullable RunOutcome stopOutcome;
 
     private Optional<RunResult> result = Optional.empty();
     private IndexChanges indexes = IndexChanges.NONE;
@@ -87,7 +87,7 @@ final class Run implements Lease.Listener {
         host = new WorkHost(
                 resources.stores(), resources.database(), timers, resources.clock(), resources.random(), context);
         work = new LeasedWork(lockTerms, grant, memory, settings.killGrace(), host, this);
-        output = new RunOutput(start, resources, line -> plan.heard(line));
+        output = new RunOutput(start, resources, line -> plan.onOutput(line));
         startedAt = resources.clock().now();
     }
 
@@ -118,7 +118,7 @@ final class Run implements Lease.Listener {
     }
 
     boolean stopping() {
-        return stopping != null || finished;
+        return stopOutcome != null || finished;
     }
 
     /** This run, as the holder of the lock. */
@@ -157,16 +157,16 @@ final class Run implements Lease.Listener {
         if (!settings.timeout().isZero()) {
             timeout = timers.after(settings.timeout(), () -> stop(RunOutcome.TIMED_OUT));
         }
-        return host.onContext(plan.begin()).compose(this::follow);
+        return host.onContext(plan.begin()).compose(this::executeStep);
     }
 
     /** Follows the plan from this step until it is done or the run is stopped. */
-    private Future<Void> follow(RunPlan.Next step) {
-        if (stopping == null && step instanceof RunPlan.Next.Command command) {
+    private Future<Void> executeStep(RunPlan.Next step) {
+        if (stopOutcome == null && step instanceof RunPlan.Next.Command command) {
             return waitFor(command.delay())
-                    .compose(due -> stopping == null ? launch(command.words()) : Future.succeededFuture());
+                    .compose(due -> stopOutcome == null ? launch(command.words()) : Future.succeededFuture());
         }
-        if (stopping == null && step instanceof RunPlan.Next.Done done) {
+        if (stopOutcome == null && step instanceof RunPlan.Next.Done done) {
             result = Optional.of(done.result().masked(resources.mask()));
         }
         return Future.succeededFuture();
@@ -220,12 +220,12 @@ final class Run implements Lease.Listener {
             output.log(Level.WARN).log(OUTPUT_CUT);
             resources.outputs().markPartial(start.id(), OUTPUT_CUT);
         }
-        if (stopping == null && ending.byItself()) {
-            return host.onContext(plan.ended(ending.exitCode())).compose(this::follow);
+        if (stopOutcome == null && ending.byItself()) {
+            return host.onContext(plan.ended(ending.exitCode())).compose(this::executeStep);
         }
-        if (stopping == null) { // no stop was requested and the lease is intact, so the guard has died
+        if (stopOutcome == null) { // no stop was requested and the lease is intact, so the guard has died
             guardFailed = true;
-            stopping = RunOutcome.INTERRUPTED;
+            stopOutcome = RunOutcome.INTERRUPTED;
         }
         return Future.succeededFuture();
     }
@@ -246,14 +246,14 @@ final class Run implements Lease.Listener {
 
     @Override
     public void lost(Lease.Loss how) {
-        stopping = RunOutcome.LOCK_LOST;
+        stopOutcome = RunOutcome.LOCK_LOST;
         resources.publisher().publish(events.lost(run(), work.stores(), how), false);
         delay.tryComplete();
     }
 
     private void stop(RunOutcome why) {
-        if (stopping == null && !finished) {
-            stopping = why;
+        if (stopOutcome == null && !finished) {
+            stopOutcome = why;
             work.stop();
             delay.tryComplete();
         }
@@ -298,9 +298,9 @@ final class Run implements Lease.Listener {
         output.log(Level.ERROR).log(message);
         output.keep(message);
         result = Optional.of(RunResult.notStarted(message));
-        if (stopping == null) {
+        if (stopOutcome == null) {
             guardFailed = failure.worthRepeating();
-            stopping = guardFailed ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
+            stopOutcome = guardFailed ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
         }
     }
 
@@ -311,9 +311,9 @@ final class Run implements Lease.Listener {
             return asked;
         }
         Promise<IndexChanges> answer = Promise.promise();
-        Duration patience =
+        Duration maxWait =
                 work.remaining().isNegative() ? Duration.ZERO : work.remaining().dividedBy(2);
-        Timers.Timer limit = timers.after(patience, () -> answer.tryComplete(IndexChanges.NONE));
+        Timers.Timer limit = timers.after(maxWait, () -> answer.tryComplete(IndexChanges.NONE));
         host.onContext(asked).onComplete(changes -> {
             limit.cancel();
             answer.tryComplete(changes.succeeded() ? changes.result() : IndexChanges.NONE);
@@ -366,8 +366,8 @@ final class Run implements Lease.Listener {
     }
 
     private RunOutcome outcome() {
-        if (stopping != null) {
-            return stopping;
+        if (stopOutcome != null) {
+            return stopOutcome;
         }
         return result.filter(RunResult::succeeded).isPresent() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
     }

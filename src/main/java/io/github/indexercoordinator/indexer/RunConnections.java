@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections that a run's command has had with the database, noted while it lives: at each renewal, for the guard may end it
- * when we are frozen, and before we end it ourselves. Without a database nothing is looked for. Used from the indexer's context.
+ * Records a command's database connections at each renewal, because the guard may kill it while the node is frozen, and
+ * before the node signals it. Does nothing without a database. Used from the job's context.
  */
 public final class RunConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RunConnections.class);
@@ -27,54 +27,54 @@ public final class RunConnections {
     private final Optional<DatabaseSessions> database;
     private final Timers timers;
     private final TcpTable table = new TcpTable(Path.of("/proc"));
-    private final Set<TcpConnection> noted = ConcurrentHashMap.newKeySet();
+    private final Set<TcpConnection> recorded = ConcurrentHashMap.newKeySet();
 
     RunConnections(Optional<DatabaseSessions> database, Timers timers) {
         this.database = database;
         this.timers = timers;
     }
 
-    /** Notes what a command has now, a little later. */
-    void note(GuardedProcess command) {
-        database.ifPresent(present -> look(command, present)
-                .onFailure(unseen -> LOG.debug("cannot read the connections of a command", unseen)));
+    /** Records the command's current connections in the background. */
+    void record(GuardedProcess command) {
+        database.ifPresent(sessions -> scan(command, sessions)
+                .onFailure(cause -> LOG.debug("cannot read the connections of a command", cause)));
     }
 
-    private Future<Void> look(GuardedProcess command, DatabaseSessions present) {
+    private Future<Void> scan(GuardedProcess command, DatabaseSessions sessions) {
         return command.connections().map(found -> {
             found.stream()
-                    .filter(connection -> present.isDatabase(connection.remote()))
-                    .forEach(noted::add);
+                    .filter(connection -> sessions.isDatabase(connection.remote()))
+                    .forEach(recorded::add);
             return null;
         });
     }
 
     /** Completes, on any thread, when the connections are recorded or that has taken too long. Never fails. */
-    Future<Void> noteBeforeInterrupt(GuardedProcess command, Duration patience) {
+    Future<Void> recordBeforeInterrupt(GuardedProcess command, Duration timeout) {
         if (database.isEmpty()) {
             return Future.succeededFuture();
         }
         Promise<Void> done = Promise.promise();
-        timers.after(patience, done::tryComplete);
+        timers.after(timeout, done::tryComplete);
         try {
-            look(command, database.get()).onComplete(looked -> done.tryComplete());
+            scan(command, database.get()).onComplete(scanned -> done.tryComplete());
         } catch (RuntimeException | Error noThread) {
             done.tryComplete(); // stopping the command matters more
         }
         return done.future();
     }
 
-    /** Ends what the command, which is gone, has left in the database; empty if nothing can be left. */
-    Optional<Future<Boolean>> end(Duration deadline) {
-        Set<InetSocketAddress> left = noted.isEmpty() ? Set.of() : left();
-        return left.isEmpty() ? Optional.empty() : database.map(present -> present.kill(left, deadline));
+    /** Kills the database sessions that the exited command left behind; empty if there can be none. */
+    Optional<Future<Boolean>> killSessions(Duration deadline) {
+        Set<InetSocketAddress> orphaned = recorded.isEmpty() ? Set.of() : orphanedAddresses();
+        return orphaned.isEmpty() ? Optional.empty() : database.map(sessions -> sessions.kill(orphaned, deadline));
     }
 
-    /** A connection that stands now belongs to another process, which has got the port since, and is none of ours. */
-    private Set<InetSocketAddress> left() {
-        Set<TcpConnection> standing = table.all();
-        return noted.stream()
-                .filter(connection -> !standing.contains(connection))
+    /** A connection that is still open belongs to another process, which has reused the port. */
+    private Set<InetSocketAddress> orphanedAddresses() {
+        Set<TcpConnection> open = table.all();
+        return recorded.stream()
+                .filter(connection -> !open.contains(connection))
                 .map(TcpConnection::local)
                 .collect(Collectors.toSet());
     }

@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What one run has its commands do: one after the other, all under the run's lease and each under the guard. Where it is asked from and
- * where its futures complete may be any thread; they never fail.
+ * Chooses the commands of one run, which execute in sequence under its lease, each under the guard. Methods may be
+ * called, and futures may complete, on any thread. The futures never fail.
  */
 public interface RunPlan {
-    /** The first thing to do. */
+    /** Returns the first step. */
     Future<Next> begin();
 
-    /** A line that the present command has printed. */
-    void heard(String line);
+    /** Receives a line of the current command's output. */
+    void onOutput(String line);
 
-    /** The present command has ended by itself, and nothing of it is alive. */
+    /** Returns the next step, after the command has exited by itself and all of its processes are gone. */
     Future<Next> ended(int exitCode);
 
     /** Called once, when no command is alive any more. Unlike {@link #ended}, it also follows a stop or a timeout. */
@@ -23,21 +23,15 @@ public interface RunPlan {
         return Future.succeededFuture(IndexChanges.NONE);
     }
 
-    /** What is to be done now. */
+    /** A step of the plan. */
     sealed interface Next {
-        /**
-         * Start a command.
-         *
-         * @param words program and arguments
-         * @param delay how much later; the lease is kept meanwhile
-         */
+        /** Starts a program with its arguments after a delay, during which the lease is kept. */
         record Command(List<String> words, Duration delay) implements Next {
             public Command {
                 words = List.copyOf(words);
             }
         }
 
-        /** Nothing more. */
         record Done(RunResult result) implements Next {}
     }
 
@@ -50,8 +44,8 @@ public interface RunPlan {
             }
 
             @Override
-            public void heard(String line) {
-                // The exit code says all.
+            public void onOutput(String line) {
+                // Only the exit code determines the result.
             }
 
             @Override
@@ -70,8 +64,8 @@ public interface RunPlan {
             }
 
             @Override
-            public void heard(String line) {
-                choice.result().heard(line);
+            public void onOutput(String line) {
+                choice.result().onOutput(line);
             }
 
             @Override

@@ -17,21 +17,21 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * What all indexers of a node share. Each part may be used from any Vert.x context.
+ * The services and settings that all jobs of a node share. Each may be used from any Vert.x context.
  *
  * @param node this node's name
- * @param wallClock for the times in events, never for a decision
- * @param heartbeats told which store is asked to renew a lease; gives what is to be run when it has answered, or has failed to
- * @param tokens makes a token that nobody has had before
- * @param random scatters what many nodes would do at the same moment
- * @param lockKey the key of an indexer's lock, for the command's environment
- * @param remember how long a trigger id is known
- * @param hears whether this node hears the events of others
+ * @param wallClock for event timestamps, never for a decision
+ * @param heartbeats called with the store's name before a renewal; returns a callback for its reply or failure
+ * @param tokens generates unique owner tokens
+ * @param random adds jitter, so that nodes do not act at the same moment
+ * @param lockKey the key of a job's lock, for the command's environment
+ * @param remember how long a trigger id is kept to detect duplicates
+ * @param receivesEvents whether this node receives the events of other nodes
  * @param outputTail how many bytes of output go into the event of a run that did not succeed
- * @param outputs keeps the output of every run for whoever asks for it
+ * @param outputs stores the output of every run
  * @param mask hides secrets in output
- * @param database where commands may leave statements at work; empty: none is known
- * @param plans what the commands of a run are
+ * @param database where commands may leave statements running; empty if none is known
+ * @param plans chooses the commands of a run
  */
 public record RunResources(
         String node,
@@ -46,7 +46,7 @@ public record RunResources(
         RandomGenerator random,
         UnaryOperator<String> lockKey,
         Duration remember,
-        boolean hears,
+        boolean receivesEvents,
         int outputTail,
         RunOutputs outputs,
         UnaryOperator<String> mask,

@@ -62,7 +62,7 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return Optional.of(text).filter(some -> !some.isEmpty());
     }
 
-    /** This job run with its end. */
+    /** A copy of this job run, marked as ended. */
     public LastRun ended(RunOutcome outcome, String detail, long atMillis) {
         return new LastRun(fence, ownerToken, 0, info.ended(outcome, detail, atMillis, id()));
     }
@@ -72,7 +72,7 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return new LastRun(fence, ownerToken, tries, info.withError(error));
     }
 
-    /** This {@code exec} with its end. It keeps {@code tries}, because it repeats no job run. */
+    /** A copy of this {@code exec}, marked as ended. It keeps {@code tries}, because it repeats no job run. */
     public LastRun execEnded(RunOutcome outcome, long atMillis) {
         return new LastRun(fence, ownerToken, tries, info.ended(outcome, "", atMillis, id()));
     }
@@ -96,7 +96,7 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
                 info.ended(RunOutcome.NEVER_STARTED, RunOutcome.NEVER_STARTED_DETAIL, atMillis, id()));
     }
 
-    /** This run was granted but never started. It describes the run before it, if that one has ended. */
+    /** Undoes a grant whose run never started. Restores the previous run's details, if that run has ended. */
     LastRun retracted(LastRun before, long atMillis) {
         return before.info.endedAtMillis() > 0
                 ? new LastRun(fence, ownerToken, 0, before.info)

@@ -42,8 +42,8 @@ public final class Lease {
     private final RandomGenerator random;
     private final Listener listener;
     private final List<StoreLease> parts = new ArrayList<>();
-    /** What the stores have returned since the grant. */
-    private Ledger known;
+    /** The merge of all ledgers that the stores have returned since the grant. */
+    private Ledger mergedLedger;
 
     private Timers.@Nullable Timer deadline;
     private boolean lost;
@@ -132,7 +132,7 @@ public final class Lease {
         this.clock = clock;
         this.random = random;
         this.listener = listener;
-        this.known = memory.ledger();
+        this.mergedLedger = memory.ledger();
         stores.inWriteOrder()
                 .forEach(store -> parts.add(new StoreLease(
                         store,
@@ -191,7 +191,7 @@ public final class Lease {
         part.awaitingReply = true;
         Duration sent = clock.now();
         Copy base = baseForWrite(part);
-        Ledger next = base.ledger().merge(known);
+        Ledger next = base.ledger().merge(mergedLedger);
         Write write = Write.acquire(lockTerms.names(), base, next, tokenIn(part), lockTerms.ttl(), Optional.empty());
         Runnable answered = listener.renewing(part.store.name());
         send(part, write).onComplete(answer -> {
@@ -235,7 +235,7 @@ public final class Lease {
             renewIn(part, RETRY);
         } else if (answer.result().applied()) {
             part.end = sent.plus(lockTerms.lease());
-            learn(part, written);
+            recordCopy(part, written);
             renewIn(part, lockTerms.heartbeat());
             scheduleDeadline();
             listener.renewed(validUntil());
@@ -251,19 +251,20 @@ public final class Lease {
                 new RefusedRenewal(grant.run(), reply.locks(), copy, holds(part), survivesWithout(part));
         List<LockStore.Lock> others = refusal.locksOfOthers();
         if (!lost && listener.keepsRevokedLocks() && refusal.allowsKeepingRevokedLocks()) {
-            learn(part, copy);
+            recordCopy(part, copy);
             renewIn(part, others.isEmpty() || refusal.hasAllLocks() ? jitter() : RETRY);
             listener.revoked();
             return;
         }
         Optional<String> secondHolder = part.otherOwners.liveOwner(others, reply.clockMicros(), clock.now());
-        secondHolder.ifPresent(owner -> remember(Overlap.record(known, grant.run(), owner, reply.clockMicros())));
+        secondHolder.ifPresent(
+                owner -> remember(Overlap.record(mergedLedger, grant.run(), owner, reply.clockMicros())));
         Optional<Loss> loss = refusal.loss(secondHolder.isPresent());
         if (loss.isPresent()) {
             lose(clock.now().compareTo(validUntil()) >= 0 ? Loss.EXPIRED : loss.get());
             return;
         }
-        learn(part, copy);
+        recordCopy(part, copy);
         if (refusal.isDisplaced()) {
             stopRelyingOn(part);
         }
@@ -297,17 +298,18 @@ public final class Lease {
         Duration now = clock.now();
         Duration aliveUntil = Collections.min(List.of(stoppedAt == null ? now : stoppedAt, validUntil()));
         long aliveUntilMs = storeClockMicros / 1000 - now.minus(aliveUntil).toMillis();
-        remember(Overlap.recordIfStartedDuring(known, grant.run(), aliveUntilMs, stored.last(), storeClockMicros));
+        remember(Overlap.recordIfStartedDuring(
+                mergedLedger, grant.run(), aliveUntilMs, stored.last(), storeClockMicros));
         boolean endWasKnown = grant.previousRun().info().endedAtMillis() > 0
                 && stored.fence() <= grant.previousRun().fence();
         if (!endWasKnown) {
             LastRun own = grant.run().execEnded(RunOutcome.NONE, aliveUntilMs);
-            remember(Overlap.recordIfCompletedDuring(known, stored.last(), own, storeClockMicros));
+            remember(Overlap.recordIfCompletedDuring(mergedLedger, stored.last(), own, storeClockMicros));
         }
     }
 
     private void remember(Ledger more) {
-        known = more;
+        mergedLedger = more;
         memory.learn(more);
     }
 
@@ -324,9 +326,9 @@ public final class Lease {
         return OwnerToken.REVOKED + grant.run().ownerToken();
     }
 
-    private void learn(StoreLease part, Copy stored) {
+    private void recordCopy(StoreLease part, Copy stored) {
         part.copy = stored;
-        known = known.merge(stored.ledger());
+        mergedLedger = mergedLedger.merge(stored.ledger());
         memory.learn(stored.ledger());
         memory.confirm(stored.ledger().fence(), clock.now());
     }
@@ -424,7 +426,7 @@ public final class Lease {
 
         private final UnaryOperator<Ledger> end;
         private final Duration limit;
-        private final Set<LockStore> informed = new HashSet<>();
+        private final Set<LockStore> releasedIn = new HashSet<>();
         private final Promise<Void> written = Promise.promise();
 
         Release(UnaryOperator<Ledger> end, Duration limit) {
@@ -453,8 +455,8 @@ public final class Lease {
                 }
                 memory.recordReply(
                         part.store, base.after(write, next), answer.result().clockMicros(), clock.now());
-                informed.add(part.store);
-                if (informed.size() >= stores.quorum()) {
+                releasedIn.add(part.store);
+                if (releasedIn.size() >= stores.quorum()) {
                     resultStored = true;
                     written.tryComplete();
                 }

@@ -23,8 +23,8 @@ record RefusedRenewal(LastRun run, List<LockStore.Lock> locks, Copy stored, bool
         // A later run in a store that held our locks means that they were revoked or lost, and then granted again.
         boolean replaced = isSuperseded() && held;
         if (secondHolderIsAlive || (isDisplaced() && (replaced || !dispensable))) {
-            Loss ofFreeLocks = stored.ledger().last().ownerToken().isEmpty() ? Loss.REVOKED : Loss.MISSING;
-            return Optional.of(locksOfOthers().isEmpty() ? ofFreeLocks : Loss.TAKEN);
+            Loss lossIfFree = stored.ledger().last().ownerToken().isEmpty() ? Loss.REVOKED : Loss.MISSING;
+            return Optional.of(locksOfOthers().isEmpty() ? lossIfFree : Loss.TAKEN);
         }
         return Optional.empty();
     }

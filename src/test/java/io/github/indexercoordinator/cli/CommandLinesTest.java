@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 final class CommandLinesTest {
-    private static final HostParts UNUSED_HOST = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
+    private static final CliEnvironment UNUSED_HOST =
+            new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
 
     private final List<@Nullable Path> filesAsked = new ArrayList<>();
 

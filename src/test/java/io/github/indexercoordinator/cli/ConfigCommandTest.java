@@ -75,7 +75,7 @@ class ConfigCommandTest {
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
         ConfigurationLoader loader =
                 new ConfigurationLoader(Map.of("X", "hunterE"), folder, List.of(file), () -> "web1");
-        HostParts host = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
+        CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         return Spoken.by(CommandLines.create(loader, configuration -> 0, host), arguments);
     }
 }

@@ -72,7 +72,7 @@ final class FullOutputIT {
     private Spoken type(String node, Path state, String settings, String arguments) throws IOException {
         String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(node, Ports.free());
         Path file = Files.writeString(elsewhere.resolve("c.yaml"), own + settings);
-        HostParts host = new HostParts(
+        CliEnvironment host = new CliEnvironment(
                 () -> Duration.ofNanos(System.nanoTime()),
                 Map.of("XDG_STATE_HOME", state.toString()),
                 ScriptedLauncher::new);

@@ -109,7 +109,7 @@ final class MagentoCommandTest {
     }
 
     private Spoken run(String arguments, Path file) throws Exception {
-        HostParts host = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
+        CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), shop, List.of(), () -> "host");
         return Spoken.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
     }

@@ -96,7 +96,7 @@ final class OperationsSite implements AutoCloseable {
     }
 
     private CommandLine commandLine() {
-        HostParts host = new HostParts(() -> Duration.ofNanos(System.nanoTime()), Map.of(), () -> launcher);
+        CliEnvironment host = new CliEnvironment(() -> Duration.ofNanos(System.nanoTime()), Map.of(), () -> launcher);
         return CommandLines.create(named -> configuration(), configuration -> 0, host);
     }
 

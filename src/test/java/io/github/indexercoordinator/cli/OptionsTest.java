@@ -76,7 +76,7 @@ final class OptionsTest {
     private Spoken run(String arguments) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("c.yaml"), "redis: { topology: none }\nindexers: { price: {}, stock: {} }\n");
-        HostParts host = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
+        CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), directory, List.of(), () -> "host");
         return Spoken.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
     }

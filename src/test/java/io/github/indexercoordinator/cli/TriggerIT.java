@@ -286,7 +286,8 @@ final class TriggerIT {
                 http: { port: %d }
                 indexers: { price: {}, stock: {} }
                 """.formatted(redisSettings, httpPort));
-        HostParts host = new HostParts(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
+        CliEnvironment host =
+                new CliEnvironment(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
         ConfigurationSource source =
                 named -> new ConfigurationLoader(Map.of(), directory, List.of(file), () -> "host").load(file);
         return Spoken.by(CommandLines.create(source, configuration -> 0, host), "trigger " + arguments);

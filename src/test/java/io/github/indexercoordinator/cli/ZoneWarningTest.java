@@ -61,7 +61,8 @@ class ZoneWarningTest {
                 folder.resolve("c.yaml"),
                 "redis: { topology: none }\nindexers: { a: { schedule: '@daily', scheduleZone: '" + zone + "' } }");
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), folder, List.of(file), () -> "web1");
-        HostParts host = new HostParts(() -> Duration.ZERO, Map.of("TZDIR", folder.toString()), ScriptedLauncher::new);
+        CliEnvironment host =
+                new CliEnvironment(() -> Duration.ZERO, Map.of("TZDIR", folder.toString()), ScriptedLauncher::new);
         return Spoken.by(CommandLines.create(loader, configuration -> 0, host), arguments);
     }
 }

@@ -5,8 +5,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.testing.Leases;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -138,7 +138,7 @@ final class FollowedRunIT {
     private CompletableFuture<Integer> type(String... words) throws Exception {
         Configuration configuration =
                 Fleet.configuration("cli", "redis: { uris: [\"%s\"] }%n".formatted(redis.uri()) + settings);
-        HostParts host = new HostParts(SystemBootClock.ofThisHost(), Map.of(), ScriptedLauncher::new);
+        CliEnvironment host = new CliEnvironment(SystemBootClock.ofThisHost(), Map.of(), ScriptedLauncher::new);
         PrintWriter out = new PrintWriter(said, true);
         return CompletableFuture.supplyAsync(() -> CommandLines.create(named -> configuration, node -> 0, host)
                 .setOut(out)

@@ -6,8 +6,8 @@ import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.config.ConfigurationLoader;
@@ -189,7 +189,8 @@ final class InstalledFleet {
     @CanIgnoreReturnValue
     String operate(String... arguments) {
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1");
-        HostParts host = new HostParts(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
+        CliEnvironment host =
+                new CliEnvironment(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
         StringWriter output = new StringWriter();
         int exitCode = CommandLines.create(named -> loader.load(file("web1.yaml")), configuration -> 0, host)
                 .setOut(new PrintWriter(output, true))

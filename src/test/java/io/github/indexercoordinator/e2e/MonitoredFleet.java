@@ -4,8 +4,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.testing.BrowserPage;
@@ -270,7 +270,7 @@ final class MonitoredFleet implements AutoCloseable {
     /** Runs a command with web1's configuration. */
     Result command(String... arguments) {
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), site.folder(), List.of(), () -> "web1");
-        HostParts host = new HostParts(
+        CliEnvironment host = new CliEnvironment(
                 () -> Duration.ofNanos(System.nanoTime()), Map.of("PATH", "/usr/bin:/bin"), ScriptedLauncher::new);
         StringWriter text = new StringWriter();
         int exitCode = CommandLines.create(named -> loader.load(file("web1.yaml")), configuration -> 0, host)

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
@@ -94,7 +94,7 @@ final class SeenByANodeIT {
     private static String type(Node node, String command) throws Exception {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        HostParts host = new HostParts(SystemBootClock.ofThisHost(), Map.of(), ScriptedLauncher::new);
+        CliEnvironment host = new CliEnvironment(SystemBootClock.ofThisHost(), Map.of(), ScriptedLauncher::new);
         int code = CommandLines.create(named -> node.configuration(), nobody -> 0, host)
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))

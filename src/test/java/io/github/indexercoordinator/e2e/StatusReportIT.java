@@ -4,8 +4,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.StatusPages.unwrapped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
@@ -239,7 +239,7 @@ final class StatusReportIT {
     /** Runs a command with the node's current file. */
     private Result type(Node node, String command) {
         StringWriter text = new StringWriter();
-        HostParts host = new HostParts(
+        CliEnvironment host = new CliEnvironment(
                 SystemBootClock.ofThisHost(), Map.of("COORDINATOR_NODE", node.url()), ScriptedLauncher::new);
         int exitCode = CommandLines.create(named -> load(node.name()), nobody -> 0, host)
                 .setOut(new PrintWriter(text, true))

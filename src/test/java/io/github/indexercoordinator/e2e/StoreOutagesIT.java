@@ -5,8 +5,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Installation.Database;
 import io.github.indexercoordinator.config.Secret;
@@ -307,7 +307,7 @@ final class StoreOutagesIT {
     private static MonitoredFleet.Result command(Configuration configuration, String... arguments) {
         ScriptedLauncher launcher = new ScriptedLauncher();
         launcher.working(command -> command.exit(0));
-        HostParts host = new HostParts(
+        CliEnvironment host = new CliEnvironment(
                 () -> Duration.ofNanos(System.nanoTime()), Map.of("PATH", "/usr/bin:/bin"), () -> launcher);
         StringWriter text = new StringWriter();
         int exitCode = CommandLines.create(named -> configuration, started -> 0, host)

@@ -5,8 +5,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
@@ -126,7 +126,8 @@ final class TriggerFallbackIT {
     }
 
     private CompletableFuture<Integer> type(String arguments) {
-        HostParts host = new HostParts(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
+        CliEnvironment host =
+                new CliEnvironment(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
         PrintWriter writer = new PrintWriter(said, true);
         return CompletableFuture.supplyAsync(() -> {
             try {

@@ -84,12 +84,12 @@ final class RunConnectionsTest {
     }
 
     private Optional<Future<Boolean>> end() {
-        return connections.end(time.now());
+        return connections.killSessions(time.now());
     }
 
     @Test
     void whatWasNotedIsEnded() {
-        connections.note(command);
+        connections.record(command);
         command.has(CLIENT, DATABASE);
         assertTrue(end().isPresent());
         assertEquals(List.of(Set.of(CLIENT)), sessions.ended);
@@ -97,23 +97,23 @@ final class RunConnectionsTest {
 
     @Test
     void aLaterLookForgetsNothing() {
-        connections.note(command);
+        connections.record(command);
         command.has(CLIENT, DATABASE);
-        connections.note(command);
+        connections.record(command);
         command.has(CLIENT, new InetSocketAddress(LOOPBACK, 3));
         assertTrue(end().isPresent());
     }
 
     @Test
     void connectionsElsewhereLeaveNothing() {
-        connections.note(command);
+        connections.record(command);
         command.has(CLIENT, new InetSocketAddress(LOOPBACK, 3));
         assertTrue(end().isEmpty());
     }
 
     @Test
     void aCommandIsStoppedAfterALook() {
-        connections.noteBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
+        connections.recordBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         assertFalse(command.stopped);
         command.has(CLIENT, DATABASE);
         assertTrue(command.stopped);
@@ -122,7 +122,7 @@ final class RunConnectionsTest {
 
     @Test
     void aCommandIsStoppedWithoutALookThatTakesTooLong() {
-        connections.noteBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
+        connections.recordBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         time.advance(Duration.ofSeconds(1));
         assertTrue(command.stopped);
     }
@@ -130,10 +130,10 @@ final class RunConnectionsTest {
     @Test
     void aCommandIsStoppedAtOnceWhereThereIsNoDatabase() {
         RunConnections without = new RunConnections(Optional.empty(), time);
-        without.note(command);
-        without.noteBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
+        without.record(command);
+        without.recordBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         assertTrue(command.stopped);
-        assertTrue(without.end(time.now()).isEmpty());
+        assertTrue(without.killSessions(time.now()).isEmpty());
     }
 
     @Test
@@ -143,7 +143,7 @@ final class RunConnectionsTest {
                 Socket other = new Socket(LOOPBACK, server.getLocalPort())) {
             InetSocketAddress database = new InetSocketAddress(LOOPBACK, server.getLocalPort());
             sessions.database = database;
-            connections.note(command);
+            connections.record(command);
             command.has(new InetSocketAddress(LOOPBACK, other.getLocalPort()), database);
             assertTrue(end().isEmpty());
         }

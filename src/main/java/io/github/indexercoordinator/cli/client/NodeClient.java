@@ -22,17 +22,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A node as a command asks it over HTTP. */
+/** The HTTP client with which CLI commands call a node. */
 public final class NodeClient {
-    // Longer than a node takes to decide, which is longer than it takes to answer.
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    // Exceeds the node's timeout for a trigger decision, which takes longer than other responses.
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     private final NodeTarget node;
     private final String fleet;
 
     private final HttpClient client;
 
-    /** @param fleet the node must belong to, {@link Configuration#fleet()} */
+    /** @param fleet the {@link Configuration#fleet()} that the node must belong to */
     public NodeClient(Vertx vertx, NodeTarget node, String fleet) {
         this.node = node;
         this.fleet = fleet;
@@ -58,44 +58,41 @@ public final class NodeClient {
                 Buffer.buffer(),
                 answer -> answer.status() == 404
                         ? Future.failedFuture(MissingOutput.gone(problem(answer.status(), answer.content())))
-                        : judge(answer));
+                        : checkStatus(answer));
     }
 
     public static String encode(String parameter) {
         return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
     }
 
-    /** What the node answers to a question; fails with a {@link CommandFailure}. */
+    /** Returns the JSON response, or fails with a {@link CommandFailure}. */
     public Future<JsonObject> get(String path) {
         return ask(HttpMethod.GET, path, Buffer.buffer());
     }
 
     /** Like {@link #get}, for any method. */
     public Future<JsonObject> ask(HttpMethod method, String path, Buffer body) {
-        return ask(method, path, body, this::judge);
+        return ask(method, path, body, this::checkStatus);
     }
 
     private Future<JsonObject> ask(
-            HttpMethod method, String path, Buffer body, Function<Answer, Future<Buffer>> judge) {
+            HttpMethod method, String path, Buffer body, Function<Answer, Future<Buffer>> checkStatus) {
         return send(options(method, path), body)
-                .compose(answer -> node.token().present() && (answer.status() == 401 || seesMore(method, answer))
-                        ? send(proven(method + " " + path, options(method, path), answer.challenge()), body)
+                .compose(answer -> node.token().present()
+                                && (answer.status() == 401 || hasRestrictedContent(method, answer))
+                        ? send(withAuthorization(method + " " + path, options(method, path), answer.challenge()), body)
                         : Future.succeededFuture(answer))
-                .compose(judge)
+                .compose(checkStatus)
                 .map(JsonObject::new)
                 .recover(cause -> Future.failedFuture(failure(cause)));
     }
 
-    /** A node shows what commands have printed only to who knows the token. */
-    private static boolean seesMore(HttpMethod method, Answer answer) {
+    /** A node includes job output only for authenticated clients. */
+    private static boolean hasRestrictedContent(HttpMethod method, Answer answer) {
         return method.equals(HttpMethod.GET) && answer.challenge().isPresent();
     }
 
-    /**
-     * An answer.
-     *
-     * @param challenge to show that we know the token; empty: none
-     */
+    /** @param challenge the node's authentication challenge, if it sent one */
     private record Answer(int status, Optional<String> challenge, Buffer content) {
         static Future<Answer> of(HttpClientResponse response) {
             Optional<String> challenge = response.headers().getAll("WWW-Authenticate").stream()
@@ -109,22 +106,22 @@ public final class NodeClient {
         return new RequestOptions()
                 .setMethod(method)
                 .setAbsoluteURI(node.url() + path)
-                .setTimeout(PATIENCE.toMillis())
+                .setTimeout(REQUEST_TIMEOUT.toMillis())
                 .putHeader(FleetHeaderCheck.HEADER, fleet);
     }
 
-    private RequestOptions proven(String request, RequestOptions options, Optional<String> challenge) {
+    private RequestOptions withAuthorization(String request, RequestOptions options, Optional<String> challenge) {
         challenge.ifPresent(
                 asked -> options.putHeader("Authorization", TokenProof.answer(node.token(), asked, request)));
         return options;
     }
 
     private Future<Answer> send(RequestOptions options, Buffer body) {
-        // Reads on the client's thread: ours could come too late for a short answer, and then wait for ever.
+        // Reads on the client's thread. The caller's thread could miss a short response, and then wait forever.
         return client.request(options).compose(request -> request.send(body).compose(Answer::of));
     }
 
-    private Future<Buffer> judge(Answer answer) {
+    private Future<Buffer> checkStatus(Answer answer) {
         int status = answer.status();
         if (status < 300) {
             return Future.succeededFuture(answer.content());

@@ -13,8 +13,8 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * Finds text in a {@code command} that YAML or {@code sh -c} splits, joins or ignores. Each check corrects the words that
- * the earlier ones have left, so one warning shows the whole corrected command. For one use.
+ * Finds text in a {@code command} that YAML or {@code sh -c} splits, joins or ignores. Each check works on the result
+ * of the previous one, so one warning shows the whole corrected command. An instance checks one command.
  */
 public final class CommandSpelling {
 
@@ -88,7 +88,7 @@ public final class CommandSpelling {
             Word corrected = correctLine(words.get(line.getAsInt()));
             boolean posix = list.texts().subList(0, line.getAsInt()).stream().anyMatch(POSIX_SHELL.asMatchPredicate());
             words.set(line.getAsInt(), posix ? correctRedirections(corrected) : corrected);
-            list.useWordsAfterLine(line.getAsInt());
+            list.correctShellArguments(line.getAsInt());
         } else {
             list.splitAtSpaces();
         }

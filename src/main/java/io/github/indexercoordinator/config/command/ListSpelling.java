@@ -14,7 +14,7 @@ record ListSpelling(List<Word> words, List<String> causes) {
     private static final String MISSING_COMMA = "words without a comma between them form one argument";
     private static final String SCRIPT = "\\S*(\\.(php|sh|py|js|pl|rb|phar)|\\b(magento|artisan|console))";
     private static final String PLAIN_WORDS = "[^\\n&|;<>'\"$`]+";
-    /** These programs take the words after the line for themselves. */
+    /** These programs read the words after the shell line as their own arguments. */
     private static final Pattern READS_PAST_LINE = Pattern.compile("(.*/)?(su|runuser|find)");
 
     private static final Pattern OPTION = Pattern.compile("--?[A-Za-z][\\w-]*");
@@ -25,24 +25,24 @@ record ListSpelling(List<Word> words, List<String> causes) {
 
     private static final Pattern SEVERAL_ARGUMENTS =
             Pattern.compile("(" + SCRIPT + "|--?[A-Za-z][\\w-]*|\\S+(?=.* --?[A-Za-z])) " + PLAIN_WORDS);
-    private static final Pattern TAKES_A_LINE =
+    private static final Pattern TAKES_TEXT_ARGUMENT =
             Pattern.compile("-[a-z]*[cemr]|--command|--message|(.*/)?(ssh|su|runuser|echo|printf|logger)");
     private static final Pattern USES_ARGUMENTS =
             Pattern.compile("\\$\\{?[1-9@*#]|\\b(shift|getopts)\\b|\\bfor \\w+;? do\\b");
-    private static final Pattern USES_NAME = Pattern.compile("\\$\\{?0");
+    private static final Pattern USES_ARG_ZERO = Pattern.compile("\\$\\{?0");
     private static final Pattern NAME_OF_SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh|--?|_");
 
     /** In a list whose other commas are followed by a space, a comma without one is probably part of an argument. */
     void rejoinAtCommas(List<ScalarNode> items) {
         boolean usesSpaces = false;
         for (int i = 1; i < items.size(); i++) {
-            usesSpaces |= !touches(items.get(i - 1), items.get(i));
+            usesSpaces |= !hasBareCommaBetween(items.get(i - 1), items.get(i));
         }
         for (int i = 0; i < items.size(); i++) {
             Word word = new Word(items.get(i).getValue(), items.get(i));
             Word before = words.isEmpty() ? word : words.get(words.size() - 1);
             boolean split = i > 0
-                    && touches(items.get(i - 1), items.get(i))
+                    && hasBareCommaBetween(items.get(i - 1), items.get(i))
                     && before.isUnquoted()
                     && word.isUnquoted()
                     && !word.text().startsWith("-")
@@ -59,7 +59,7 @@ record ListSpelling(List<Word> words, List<String> causes) {
         }
     }
 
-    private static boolean touches(Node first, Node second) {
+    private static boolean hasBareCommaBetween(Node first, Node second) {
         return second.getStartMark().getIndex() == first.getEndMark().getIndex() + 1;
     }
 
@@ -75,24 +75,24 @@ record ListSpelling(List<Word> words, List<String> causes) {
     }
 
     /** The first word after the line becomes {@code $0}, and the others {@code $1} and so on. */
-    void useWordsAfterLine(int index) {
+    void correctShellArguments(int index) {
         Word line = words.get(index);
         List<Word> after = words.subList(index + 1, words.size());
         if (after.isEmpty()
-                || USES_NAME.matcher(line.text()).find()
+                || USES_ARG_ZERO.matcher(line.text()).find()
                 || texts().subList(0, index).stream().anyMatch(READS_PAST_LINE.asMatchPredicate())) {
             return;
         }
-        boolean named = NAME_OF_SHELL.matcher(after.get(0).text()).matches();
+        boolean hasShellName = NAME_OF_SHELL.matcher(after.get(0).text()).matches();
         if (USES_ARGUMENTS.matcher(line.text()).find()) {
-            if (!named && (after.size() == 1 || after.get(0).text().startsWith("-"))) {
+            if (!hasShellName && (after.size() == 1 || after.get(0).text().startsWith("-"))) {
                 causes.add("the first word after the shell's line becomes $0, not $1");
                 after.add(0, line.with("sh"));
             }
-        } else if (after.size() > 1 || !named) {
+        } else if (after.size() > 1 || !hasShellName) {
             causes.add("the shell runs only the first word after -c, and ignores the others");
             String rest = after.stream()
-                    .skip(named ? 1 : 0)
+                    .skip(hasShellName ? 1 : 0)
                     .map(ListSpelling::inShellLine)
                     .collect(Collectors.joining(" "));
             after.clear();
@@ -107,14 +107,14 @@ record ListSpelling(List<Word> words, List<String> causes) {
                 : '"' + word.text().replaceAll("[\"`\\\\]", "\\\\$0") + '"';
     }
 
-    /** Quotes show that an argument's spaces are meant. */
+    /** Splits words that look like several arguments. Spaces in a quoted argument are intentional. */
     void splitAtSpaces() {
         List<Word> split = new ArrayList<>();
-        boolean mayBeLine = false;
+        boolean mayBeText = false;
         for (Word word : words) {
             Matcher several = (split.isEmpty() ? PROGRAM_WITH_ARGUMENTS : SEVERAL_ARGUMENTS).matcher(word.text());
             if ((split.isEmpty() || word.isUnquoted())
-                    && !mayBeLine
+                    && !mayBeText
                     && several.matches()
                     && !word.text().matches("(cd|source|export) .*")) {
                 causes.add(split.isEmpty() ? "the program's name includes the words after it" : MISSING_COMMA);
@@ -122,7 +122,7 @@ record ListSpelling(List<Word> words, List<String> causes) {
             } else {
                 split.add(word);
             }
-            mayBeLine |= TAKES_A_LINE.matcher(word.text()).matches();
+            mayBeText |= TAKES_TEXT_ARGUMENT.matcher(word.text()).matches();
         }
         words.clear();
         words.addAll(split);

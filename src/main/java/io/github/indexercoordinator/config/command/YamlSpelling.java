@@ -9,15 +9,15 @@ import org.yaml.snakeyaml.error.Mark;
 
 /** Restores the text of a command that YAML has dropped or joined: a leading {@code !}, a {@code #} and line breaks. */
 record YamlSpelling(List<String> fileLines, List<String> causes) {
-    private static final Pattern CONTINUES = Pattern.compile(".*([&|;({]|\\b(do|then|else|in))");
+    private static final Pattern UNFINISHED_LINE = Pattern.compile(".*([&|;({]|\\b(do|then|else|in))");
     private static final Pattern EXPECTS_A_PROGRAM = Pattern.compile("(.*\\s)?(" + CommandSpelling.INTERPRETER
             + "|-[\\w-]*|nice|nohup|exec|env|sudo|time|xargs|timeout \\S+|-n \\d+|cp|mv|rm)");
-    private static final Pattern COMPLETE =
+    private static final Pattern COMPLETE_COMMAND =
             Pattern.compile("(.*(&&|;)\\s*)?(cd|export|set|source|\\.|umask|sleep|echo) .+|#.*");
     private static final Pattern STARTS_A_COMMAND = Pattern.compile(
             "(" + CommandSpelling.INTERPRETER + "|\\./\\S+\\.(sh|php|py)|\\S*bin/[\\w.-]+"
                     + "|cd|export|echo|rm|cp|mv|mkdir|touch|curl|wget|tar|gzip|rsync|find|git|composer|npm|mysql(dump)?)( .*)?");
-    private static final Pattern CONTINUATION = Pattern.compile("[-&|;<>)}].*|\\d>.*");
+    private static final Pattern CONTINUATION_LINE = Pattern.compile("[-&|;<>)}].*|\\d>.*");
     private static final Pattern COMMENT = Pattern.compile("\\h+#.*");
 
     /** YAML reads a leading {@code !} as a tag. Without it, a shell line has the opposite result. */
@@ -67,7 +67,7 @@ record YamlSpelling(List<String> fileLines, List<String> causes) {
             String next = text.contains(previous + " " + line) ? line : line.replaceFirst("['\"]?[,\\]}\\s]*$", "");
             String joined = previous + " " + next;
             if (!previous.isEmpty() && !next.isEmpty() && text.contains(joined)) {
-                text = text.replace(joined, separated(previous, next).orElse(joined));
+                text = text.replace(joined, correctedJoin(previous, next).orElse(joined));
             }
             previous = line;
         }
@@ -87,16 +87,16 @@ record YamlSpelling(List<String> fileLines, List<String> causes) {
     }
 
     /** Empty if the second line looks like a continuation of the first, for which folding is right. */
-    private static Optional<String> separated(String first, String second) {
+    private static Optional<String> correctedJoin(String first, String second) {
         if (first.endsWith("\\")) {
             return Optional.of(first.substring(0, first.length() - 1).strip() + " " + second);
         }
         if (first.startsWith("#")) {
             return Optional.of(second);
         }
-        boolean twoCommands = !CONTINUES.matcher(first).matches()
-                && !CONTINUATION.matcher(second).matches()
-                && (COMPLETE.matcher(first).matches()
+        boolean twoCommands = !UNFINISHED_LINE.matcher(first).matches()
+                && !CONTINUATION_LINE.matcher(second).matches()
+                && (COMPLETE_COMMAND.matcher(first).matches()
                         || (STARTS_A_COMMAND.matcher(second).matches()
                                 && !EXPECTS_A_PROGRAM.matcher(first).matches()));
         return twoCommands ? Optional.of(first + " && " + second) : Optional.empty();

@@ -34,9 +34,9 @@ final class CheckpointPlan implements RunPlan {
     }
 
     @Override
-    public void heard(String line) {
+    public void onOutput(String line) {
         if (waiting.isEmpty()) {
-            reindex.heard(line);
+            reindex.onOutput(line);
         }
     }
 

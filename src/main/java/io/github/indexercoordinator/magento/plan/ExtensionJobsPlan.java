@@ -21,7 +21,7 @@ final class ExtensionJobsPlan implements RunPlan {
     }
 
     @Override
-    public void heard(String line) {
+    public void onOutput(String line) {
         signs.add(line);
     }
 

@@ -44,8 +44,8 @@ final class RebuildTracker implements RunPlan {
     }
 
     @Override
-    public void heard(String line) {
-        plan.heard(line);
+    public void onOutput(String line) {
+        plan.onOutput(line);
     }
 
     @Override

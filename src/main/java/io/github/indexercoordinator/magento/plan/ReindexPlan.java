@@ -46,7 +46,7 @@ final class ReindexPlan implements RunPlan {
     private volatile OutputSigns signs = new OutputSigns();
     private volatile Map<String, IndexerState> before = Map.of();
     private volatile Instant begun = Instant.EPOCH;
-    private volatile Tries tries = Tries.NONE;
+    private volatile RetryBackoff backoff = RetryBackoff.NONE;
     private volatile boolean pollingStatus;
     private volatile boolean restarted;
     private volatile List<String> repaired = List.of();
@@ -98,16 +98,16 @@ final class ReindexPlan implements RunPlan {
     }
 
     /** What may have left marks: the run before ours, and the last ones of whom our locks keep out. */
-    private Future<List<LeftBehind>> rules(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
-        LeftBehind own = new LeftBehind(run.repeats(), run.before().info());
+    private Future<List<StaleMarkRule>> rules(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
+        StaleMarkRule own = new StaleMarkRule(run.repeats(), run.before().info());
         boolean explained = Stream.concat(indexers.values().stream(), views.values().stream())
                 .filter(IndexerState::working)
-                .allMatch(own::is);
+                .allMatch(own::isStale);
         return explained
                 ? Future.succeededFuture(List.of(own))
                 : lastRuns.apply(related)
                         .map(others -> Stream.concat(
-                                        Stream.of(own), others.stream().map(other -> new LeftBehind(false, other)))
+                                        Stream.of(own), others.stream().map(other -> new StaleMarkRule(false, other)))
                                 .toList());
     }
 
@@ -117,9 +117,9 @@ final class ReindexPlan implements RunPlan {
         return invalid.keySet();
     }
 
-    private static Map<String, IndexerState> leftBehind(Map<String, IndexerState> marked, List<LeftBehind> rules) {
+    private static Map<String, IndexerState> leftBehind(Map<String, IndexerState> marked, List<StaleMarkRule> rules) {
         Map<String, IndexerState> left = new TreeMap<>(marked);
-        left.values().removeIf(state -> rules.stream().noneMatch(rule -> rule.is(state)));
+        left.values().removeIf(state -> rules.stream().noneMatch(rule -> rule.isStale(state)));
         return left;
     }
 
@@ -175,7 +175,7 @@ final class ReindexPlan implements RunPlan {
     }
 
     @Override
-    public void heard(String line) {
+    public void onOutput(String line) {
         signs.add(line);
     }
 
@@ -203,7 +203,7 @@ final class ReindexPlan implements RunPlan {
         Set<String> all = new LinkedHashSet<>(command.ids());
         all.addAll(more);
         return states.of(all).map(after -> {
-            Set<String> unbuilt = Unbuilt.of(command.ids(), more, before, after);
+            Set<String> unbuilt = UnbuiltIndexers.of(command.ids(), more, before, after);
             // Whatever comes next, what is built already is not built again.
             command = command.only(unbuilt);
             // Magento would skip a busy indexer and rebuild its dependents on every attempt.
@@ -233,8 +233,8 @@ final class ReindexPlan implements RunPlan {
     }
 
     private Next next(Verdict verdict, int exitCode) {
-        tries = tries.plus(verdict);
-        Optional<Duration> again = tries.next(verdict, random.nextDouble());
+        backoff = backoff.plus(verdict);
+        Optional<Duration> again = backoff.next(verdict, random.nextDouble());
         again.ifPresent(delay -> told(LOG.atInfo())
                 .addKeyValue("detail", verdict.detail().orElse(""))
                 .log("retrying in {} ms under the same lock", delay.toMillis()));

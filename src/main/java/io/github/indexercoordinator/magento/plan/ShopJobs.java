@@ -87,7 +87,8 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
     public Future<Boolean> explainsOrLeft(String indexer, IndexerState state) {
         return explains(indexer, state)
                 .compose(running -> lastRuns(related(indexer))
-                        .map(runs -> running || runs.stream().anyMatch(run -> new LeftBehind(false, run).is(state))));
+                        .map(runs -> running
+                                || runs.stream().anyMatch(run -> new StaleMarkRule(false, run).isStale(state))));
     }
 
     /** Whether a run in progress accounts for this state of an indexer or of its view. */
@@ -104,7 +105,7 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                 .filter(job -> job.updatesViews() || job.runsExtensionJobs())
                 .forEach(job -> answers.add(locks.apply(job.id())
                         .map(lock -> lock.holder().isPresent()
-                                && new LeftBehind(false, lock.ledger().last().info()).is(state))));
+                                && new StaleMarkRule(false, lock.ledger().last().info()).isStale(state))));
         return Future.all(answers).map(done -> answers.stream().anyMatch(Future::result));
     }
 }

@@ -5,20 +5,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** What came of a reindex command: by its exit code, its words, and what Magento's states show. */
+/** The result of a reindex command, derived from its exit code, its output and Magento's indexer states. */
 enum Verdict {
     SUCCEEDED,
-    /** Nothing more is known than that it failed. */
+    /** The command failed for an unknown reason. */
     FAILED,
-    /** It tells a success, and something is not built: Magento passes over in silence what somebody else is building. */
+    /** Success was reported, but an index was not built: Magento silently skips one that another process builds. */
     NO_OP,
-    /** Magento takes the index for being built by somebody else. */
+    /** Magento reports that another process is building the index. */
     MAGENTO_LOCKED,
-    /** A deadlock or a lock wait: the next try may go well. */
+    /** A deadlock or a lock wait timeout. A retry may succeed. */
     RETRYABLE,
-    /** A table is missing: no try goes well before somebody has made it. */
+    /** A table is missing. Retries fail until it is created. */
     NEEDS_REPAIR,
-    /** A job of Magento's cron has failed, whatever its command says. */
+    /** A Magento cron job failed, even if the command reported success. */
     JOB_FAILED,
     /** The views were updated, but invalid indexes cannot be found without Magento's database. */
     NO_DATABASE,
@@ -57,7 +57,7 @@ enum Verdict {
         return jobs.begun() == 0 && jobs.due() > 0 ? NO_OP : SUCCEEDED;
     }
 
-    /** The word in events; empty where there is no more to say than the outcome does. */
+    /** The {@code detail} field of events; empty if it would only repeat the outcome. */
     Optional<String> detail() {
         return this == SUCCEEDED || this == FAILED
                 ? Optional.empty()

@@ -43,8 +43,8 @@ final class ViewTracker implements RunPlan {
     }
 
     @Override
-    public synchronized void heard(String line) {
-        plan.heard(line);
+    public synchronized void onOutput(String line) {
+        plan.onOutput(line);
         signs.add(line);
         overdue |= OVERDUE.matcher(line).matches();
         Matcher progress = PROGRESS.matcher(line);

@@ -57,19 +57,19 @@ final class ViewsPlan implements RunPlan {
 
     @Override
     public Future<Next> begin() {
-        return next(new LeftBehind(run.repeats(), run.before().info()));
+        return next(new StaleMarkRule(run.repeats(), run.before().info()));
     }
 
-    private Future<Next> next(LeftBehind rule) {
+    private Future<Next> next(StaleMarkRule rule) {
         return states.ofViews(indexers)
                 .compose(views -> repair(views, rule))
                 .map(done -> new Next.Command(command(), Duration.ZERO));
     }
 
     /** Magento passes over a view that is marked as being worked on, for ever. It goes on where it was. */
-    private Future<?> repair(Map<String, IndexerState> views, LeftBehind rule) {
+    private Future<?> repair(Map<String, IndexerState> views, StaleMarkRule rule) {
         Map<String, IndexerState> left = new TreeMap<>(views);
-        left.values().removeIf(view -> !rule.is(view));
+        left.values().removeIf(view -> !rule.isStale(view));
         if (left.isEmpty()) {
             return Future.succeededFuture();
         }
@@ -95,7 +95,7 @@ final class ViewsPlan implements RunPlan {
     }
 
     @Override
-    public void heard(String line) {
+    public void onOutput(String line) {
         signs.add(line);
     }
 
@@ -103,7 +103,7 @@ final class ViewsPlan implements RunPlan {
     public Future<Next> ended(int exitCode) {
         if (!again && RunResult.of(exitCode).signal().isPresent()) {
             again = true; // a price should not wait for the next minute as well
-            return next(new LeftBehind(true, run.before().info()));
+            return next(new StaleMarkRule(true, run.before().info()));
         }
         Verdict verdict = Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN);
         if (verdict == Verdict.SUCCEEDED && states.equals(IndexerStates.UNKNOWN)) {

@@ -6,8 +6,8 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.IndexerStates;
-import io.github.indexercoordinator.magento.plan.LeftBehind;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.magento.plan.StaleMarkRule;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
@@ -103,12 +103,12 @@ final class InvalidWatch {
 
     /** It is invalid, or its last run was killed and has left something marked as being worked on. */
     private boolean needed(String indexer, Map<String, IndexerState> wrong, RunInfo last) {
-        LeftBehind rule = new LeftBehind(false, last);
+        StaleMarkRule rule = new StaleMarkRule(false, last);
         return Optional.ofNullable(wrong.get(indexer))
                         .filter(IndexerState::invalid)
                         .isPresent()
                 || related.apply(indexer).stream()
                         .flatMap(id -> Optional.ofNullable(wrong.get(id)).stream())
-                        .anyMatch(rule::is);
+                        .anyMatch(rule::isStale);
     }
 }

@@ -11,29 +11,29 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The stories of all indexers over one time. Immutable.
+ * The timelines of all jobs for one time range. Immutable.
  *
  * @param partial why not all of that time is covered, in words; empty if it is
- * @param stories by indexer
+ * @param timelines by indexer
  */
-public record Contention(Instant since, Instant until, List<String> partial, Map<String, Story> stories) {
+public record Contention(Instant since, Instant until, List<String> partial, Map<String, JobTimeline> timelines) {
     private static final DateTimeFormatter TO_THE_MILLISECOND =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
     public Contention {
         partial = List.copyOf(partial);
-        stories = Map.copyOf(stories);
+        timelines = Map.copyOf(timelines);
     }
 
     /**
      * What programs get to read.
      *
-     * @param indexers whose stories, in this order
+     * @param indexers the jobs to include, in this order
      * @param mostSkips how many single skips of each at most
      */
     public JsonObject json(Collection<String> indexers, int mostSkips) {
         JsonArray written = new JsonArray();
-        indexers.forEach(indexer -> written.add(new StoryJson(story(indexer)).write(mostSkips)));
+        indexers.forEach(indexer -> written.add(new TimelineJson(timeline(indexer)).write(mostSkips)));
         return new JsonObject()
                 .put("since", TO_THE_MILLISECOND.format(since))
                 .put("until", TO_THE_MILLISECOND.format(until))
@@ -44,14 +44,14 @@ public record Contention(Instant since, Instant until, List<String> partial, Map
 
     /** The last {@code events} of an indexer's runs, the newest first, its {@code skips} by the hour, and the {@code lastSkip}. */
     public JsonObject past(String indexer) {
-        return new StoryJson(story(indexer)).past();
+        return new TimelineJson(timeline(indexer)).past();
     }
 
     public boolean covers(String indexer) {
-        return stories.containsKey(indexer);
+        return timelines.containsKey(indexer);
     }
 
-    private Story story(String indexer) {
-        return Objects.requireNonNull(stories.get(indexer), indexer);
+    private JobTimeline timeline(String indexer) {
+        return Objects.requireNonNull(timelines.get(indexer), indexer);
     }
 }

@@ -20,16 +20,16 @@ public record ContentionReading(Collection<String> indexers, History history, In
 
     /** Covers the period from this time until now. Fails if the history is unreachable. */
     public Future<Contention> read(Instant since) {
-        Stories stories = new Stories(indexers, since);
+        TimelineCollector timelines = new TimelineCollector(indexers, since);
         Instant until = clock.instant();
         AtomicLong events = new AtomicLong();
         Future<History.Coverage> replayed = history.replay(since, event -> {
             events.incrementAndGet();
-            stories.accept(event.json());
+            timelines.accept(event.json());
         });
         Future<List<SkipCount>> counted = history.skipCounts(since, until).otherwise(List.of());
         return Future.all(replayed, counted).map(both -> {
-            Map<String, Story> all = stories.told(until, counted.result());
+            Map<String, JobTimeline> all = timelines.build(until, counted.result());
             List<String> partial = replayed.result()
                     .outage()
                     .map(outage -> List.of("%s: only this node's recent events (%,d) are available"
@@ -39,12 +39,15 @@ public record ContentionReading(Collection<String> indexers, History history, In
         });
     }
 
-    private static List<String> partial(History.Coverage coverage, Instant since, Collection<Story> stories) {
+    private static List<String> partial(History.Coverage coverage, Instant since, Collection<JobTimeline> timelines) {
         List<String> partial = new ArrayList<>();
         coverage.warning(since, EventJson::timestamp).ifPresent(partial::add);
-        long known =
-                stories.stream().mapToLong(story -> Totals.of(story).skipped()).sum();
-        long single = stories.stream().mapToLong(story -> story.skips().size()).sum();
+        long known = timelines.stream()
+                .mapToLong(timeline -> Totals.of(timeline).skipped())
+                .sum();
+        long single = timelines.stream()
+                .mapToLong(timeline -> timeline.skips().size())
+                .sum();
         if (single < known) {
             partial.add("of %,d skips, the history has details for only the newest %,d".formatted(known, single));
         }

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.monitor.contention;
 
-import io.github.indexercoordinator.monitor.contention.Story.Begin;
-import io.github.indexercoordinator.monitor.contention.Story.End;
-import io.github.indexercoordinator.monitor.contention.Story.Skip;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.End;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,65 +12,67 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A story and what follows from it at once: the firings of the schedule, and which skips came early or late. Immutable. */
+/** A timeline with derived facts: its trigger bursts, and which skips came early or late. Immutable. */
 final class Evidence {
     /** Two askings are no rhythm yet. */
     private static final int RHYTHM = 3;
 
-    private final Story story;
-    private final List<Firing> firings;
+    private final JobTimeline timeline;
+    private final List<TriggerBurst> bursts;
     private final Map<String, Optional<String>> triggers = new HashMap<>();
     private final Set<Skip> served = new HashSet<>();
     private final Set<String> dead = new HashSet<>();
 
-    Evidence(Story story) {
-        this.story = story;
-        firings = Firing.of(story);
-        for (Begin begin : story.begins()) {
+    Evidence(JobTimeline timeline) {
+        this.timeline = timeline;
+        bursts = TriggerBurst.of(timeline);
+        for (Begin begin : timeline.begins()) {
             triggers.put(begin.runId(), begin.triggerId());
             begin.previousRun().filter(run -> begin.takeover()).ifPresent(dead::add);
         }
-        firings.stream().filter(Firing::served).forEach(firing -> served.addAll(firing.skips()));
+        bursts.stream().filter(TriggerBurst::served).forEach(burst -> served.addAll(burst.skips()));
     }
 
-    Story story() {
-        return story;
+    JobTimeline timeline() {
+        return timeline;
     }
 
-    List<Firing> firings() {
-        return firings;
+    List<TriggerBurst> bursts() {
+        return bursts;
     }
 
-    /** How far apart the firings are, typically; empty when there are too few. */
+    /** The typical interval between bursts; empty when there are too few. */
     Optional<Duration> interval() {
         List<Duration> gaps = new ArrayList<>();
-        for (int i = 1; i < firings.size(); i++) {
-            gaps.add(Duration.between(firings.get(i - 1).at(), firings.get(i).at()));
+        for (int i = 1; i < bursts.size(); i++) {
+            gaps.add(Duration.between(bursts.get(i - 1).at(), bursts.get(i).at()));
         }
-        return firings.size() < RHYTHM
+        return bursts.size() < RHYTHM
                 ? Optional.empty()
                 : Optional.of(Quantiles.of(gaps).median());
     }
 
     /** How long runs worked; those that were cut short say nothing of it. Empty without a completed one. */
     Optional<Quantiles> durations() {
-        List<Duration> all =
-                story.ends().stream().filter(End::completed).map(End::duration).toList();
+        List<Duration> all = timeline.ends().stream()
+                .filter(End::completed)
+                .map(End::duration)
+                .toList();
         return all.isEmpty() ? Optional.empty() : Optional.of(Quantiles.of(all));
     }
 
     /** Skips of held locks whose run's age is known. */
     List<Skip> placed() {
-        return story.skips().stream()
+        return timeline.skips().stream()
                 .filter(skip -> skip.held() && skip.intoRun().isPresent())
                 .toList();
     }
 
-    /** Whether a skip found the run at work that another's firing had begun. */
+    /** Whether a skip was caused by a run that another node's trigger had started. */
     boolean late(Skip skip) {
         return skip.held()
                 && skip.intoRun()
-                        .filter(into -> into.compareTo(Firing.MOMENT) > 0)
+                        .filter(into -> into.compareTo(TriggerBurst.WINDOW) > 0)
                         .isPresent()
                 && !own(skip)
                 && !byDead(skip);
@@ -86,15 +88,15 @@ final class Evidence {
         return begunBy.isPresent() && begunBy.equals(skip.triggerId());
     }
 
-    /** Whether a skip belongs to a firing that was served: another node was faster. */
+    /** Whether a skip belongs to a burst that started a run: another node was faster. */
     boolean early(Skip skip) {
         return skip.covered() && !late(skip) && (skip.held() ? skip.intoRun().isPresent() : served.contains(skip));
     }
 
-    /** Firings of which no run came, for the one before was still at work. */
-    List<Firing> outlasted() {
-        return firings.stream()
-                .filter(firing -> !firing.served() && firing.skips().stream().anyMatch(this::late))
+    /** Bursts that started no run, because the previous run was still in progress. */
+    List<TriggerBurst> outlasted() {
+        return bursts.stream()
+                .filter(burst -> !burst.served() && burst.skips().stream().anyMatch(this::late))
                 .toList();
     }
 }

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.monitor.contention;
 
 import io.github.indexercoordinator.event.SkipReason;
-import io.github.indexercoordinator.monitor.contention.Story.Begin;
-import io.github.indexercoordinator.monitor.contention.Story.Skip;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import io.github.indexercoordinator.monitor.contention.Verdict.Kind;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,13 +19,13 @@ final class HolderVanished {
 
     static List<Verdict> judge(Evidence evidence) {
         List<Verdict> verdicts = new ArrayList<>();
-        evidence.story().begins().stream()
+        evidence.timeline().begins().stream()
                 .filter(Begin::takeover)
                 .collect(Collectors.groupingBy(
                         begin -> begin.previousNode().orElse("a node"), TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .forEach(gone -> verdicts.add(vanished(gone)));
-        givenUp(evidence.story()).ifPresent(verdicts::add);
+        givenUp(evidence.timeline()).ifPresent(verdicts::add);
         return verdicts;
     }
 
@@ -38,8 +38,8 @@ final class HolderVanished {
         return Verdict.look(Kind.HOLDER_VANISHED, last.previousNode(), text);
     }
 
-    private static Optional<Verdict> givenUp(Story story) {
-        List<Skip> given = story.skips().stream()
+    private static Optional<Verdict> givenUp(JobTimeline timeline) {
+        List<Skip> given = timeline.skips().stream()
                 .filter(skip -> skip.reason() == SkipReason.GIVEN_UP)
                 .toList();
         if (given.isEmpty()) {

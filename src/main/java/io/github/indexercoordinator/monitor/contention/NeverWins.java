@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.monitor.contention;
 
 import io.github.indexercoordinator.event.TimeText;
-import io.github.indexercoordinator.monitor.contention.Story.Begin;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
 import io.github.indexercoordinator.monitor.contention.Verdict.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -20,11 +20,11 @@ final class NeverWins {
     private NeverWins() {}
 
     static List<Verdict> judge(Evidence evidence) {
-        List<Firing> races = evidence.firings().stream()
-                .filter(firing -> firing.served() && firing.racers().size() > 1)
+        List<TriggerBurst> races = evidence.bursts().stream()
+                .filter(burst -> burst.served() && burst.racers().size() > 1)
                 .toList();
         Set<String> winners =
-                evidence.story().begins().stream().map(Begin::node).collect(Collectors.toSet());
+                evidence.timeline().begins().stream().map(Begin::node).collect(Collectors.toSet());
         Set<String> losers = new TreeSet<>();
         races.forEach(race -> losers.addAll(race.racers()));
         losers.removeAll(winners);
@@ -35,15 +35,15 @@ final class NeverWins {
     }
 
     /** How likely it would be that a node loses all its races, were each won by any of those who take part. */
-    private static double chance(String node, List<Firing> races) {
+    private static double chance(String node, List<TriggerBurst> races) {
         return races.stream()
-                .map(Firing::racers)
+                .map(TriggerBurst::racers)
                 .filter(racers -> racers.contains(node))
                 .mapToDouble(racers -> 1 - 1.0 / racers.size())
                 .reduce(1, (one, other) -> one * other);
     }
 
-    private static Verdict verdict(String node, List<Firing> races, Evidence evidence) {
+    private static Verdict verdict(String node, List<TriggerBurst> races, Evidence evidence) {
         long lost = races.stream().filter(race -> race.racers().contains(node)).count();
         String text = "%s has raced %d times and never won.%s".formatted(node, lost, behind(node, evidence))
                 + " This matters only if %s should share the work.".formatted(node);

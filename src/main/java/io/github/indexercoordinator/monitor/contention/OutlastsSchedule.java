@@ -32,7 +32,7 @@ final class OutlastsSchedule {
         if (runs.isEmpty() || interval.isEmpty() || fits(runs.get(), interval.get())) {
             return List.of();
         }
-        List<Firing> outlasted = evidence.outlasted();
+        List<TriggerBurst> outlasted = evidence.outlasted();
         return outlasted.isEmpty() ? List.of() : List.of(verdict(outlasted, evidence, runs.get(), interval.get()));
     }
 
@@ -41,15 +41,15 @@ final class OutlastsSchedule {
         return runs.median().multipliedBy(5).compareTo(interval.multipliedBy(4)) < 0;
     }
 
-    private static Verdict verdict(List<Firing> outlasted, Evidence evidence, Quantiles runs, Duration interval) {
+    private static Verdict verdict(List<TriggerBurst> outlasted, Evidence evidence, Quantiles runs, Duration interval) {
         Quantiles late = Quantiles.of(outlasted.stream()
-                .flatMap(firing -> firing.skips().stream())
+                .flatMap(burst -> burst.skips().stream())
                 .filter(evidence::late)
                 .flatMap(skip -> skip.intoRun().stream())
                 .toList());
         String seen = "%d of %d triggers arrived during a run, typically %s into it"
-                .formatted(outlasted.size(), evidence.firings().size(), TimeText.of(late.median()));
-        boolean rare = outlasted.size() * RARE < evidence.firings().size();
+                .formatted(outlasted.size(), evidence.bursts().size(), TimeText.of(late.median()));
+        boolean rare = outlasted.size() * RARE < evidence.bursts().size();
         return rare ? rarely(seen) : often(seen, runs, interval, late);
     }
 
@@ -60,7 +60,7 @@ final class OutlastsSchedule {
 
     private static Verdict often(String seen, Quantiles runs, Duration interval, Quantiles late) {
         Duration longEnough = longer(runs.at(MOST_RUNS), late.at(MOST_RUNS));
-        Duration fits = longer(usualAbove(longEnough), usualAbove(interval.plus(Firing.MOMENT)));
+        Duration fits = longer(usualAbove(longEnough), usualAbove(interval.plus(TriggerBurst.WINDOW)));
         String text = "%s: the run outlasts the schedule. It is triggered every %s. %s Use an interval of %s."
                 .formatted(seen, TimeText.of(interval), lengths(runs), TimeText.of(fits));
         return Verdict.change(Kind.OUTLASTS_SCHEDULE, Optional.of(fits), text);

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.monitor.contention;
 
-import io.github.indexercoordinator.monitor.contention.Story.Begin;
-import io.github.indexercoordinator.monitor.contention.Story.Skip;
-import io.github.indexercoordinator.monitor.contention.Story.Wait;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Wait;
 import io.github.indexercoordinator.monitor.history.SkipCount;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How often a story's nodes tried, and what came of it. Where the hourly counters know of more skips than the history still has,
+ * Counts the nodes' attempts and their outcomes. Where the hourly counters have more skips than the history,
  * they count.
  *
  * @param won by node: triggers that led to a run at once, and takeovers
@@ -29,19 +29,19 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
     /** Who was skipped, and because of whom. */
     record Pair(String node, String reason, Optional<String> holder) {}
 
-    static Totals of(Story story) {
-        Map<String, Long> won = story.begins().stream()
+    static Totals of(JobTimeline timeline) {
+        Map<String, Long> won = timeline.begins().stream()
                 .filter(begin -> begin.triggered() || begin.takeover())
                 .collect(Collectors.groupingBy(Begin::node, TreeMap::new, Collectors.counting()));
-        Map<String, Long> queued =
-                story.waits().stream().collect(Collectors.groupingBy(Wait::node, TreeMap::new, Collectors.counting()));
-        return new Totals(won, queued, skips(story));
+        Map<String, Long> queued = timeline.waits().stream()
+                .collect(Collectors.groupingBy(Wait::node, TreeMap::new, Collectors.counting()));
+        return new Totals(won, queued, skips(timeline));
     }
 
-    private static Map<Pair, Long> skips(Story story) {
+    private static Map<Pair, Long> skips(JobTimeline timeline) {
         Map<Pair, Long> told =
-                story.skips().stream().collect(Collectors.groupingBy(Totals::pair, Collectors.counting()));
-        counted(story)
+                timeline.skips().stream().collect(Collectors.groupingBy(Totals::pair, Collectors.counting()));
+        counted(timeline)
                 .collect(Collectors.groupingBy(Totals::pair, Collectors.summingLong(SkipCount::count)))
                 .forEach((pair, count) -> told.merge(pair, unlessRevoked(pair, count, told), Math::max));
         told.values().removeIf(count -> count == 0);
@@ -74,8 +74,8 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
     }
 
     /** The counters of hours that lie in the time looked at as a whole; of the first hour nobody knows which part. */
-    static Stream<SkipCount> counted(Story story) {
-        return story.counted().stream().filter(count -> !count.hour().isBefore(story.since()));
+    static Stream<SkipCount> counted(JobTimeline timeline) {
+        return timeline.counted().stream().filter(count -> !count.hour().isBefore(timeline.since()));
     }
 
     long skipped() {

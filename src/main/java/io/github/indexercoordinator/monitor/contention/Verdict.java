@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a story means.
+ * A diagnosis derived from a job's timeline.
  *
  * @param node whom it is about, if about one
  * @param interval the schedule that would fit, if another one would

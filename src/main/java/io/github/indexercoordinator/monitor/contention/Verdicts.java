@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.monitor.contention;
 
 import io.github.indexercoordinator.event.SkipReason;
-import io.github.indexercoordinator.monitor.contention.Story.End;
-import io.github.indexercoordinator.monitor.contention.Story.Skip;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.End;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import io.github.indexercoordinator.monitor.contention.Verdict.Kind;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Judges an indexer's story. Pure. */
+/** Derives the verdicts from a job's timeline. Pure. */
 public final class Verdicts {
     /** Each finds one kind of verdict; none if it is not earned. */
     private static final List<Function<Evidence, List<Verdict>>> RULES = List.of(
@@ -33,8 +33,8 @@ public final class Verdicts {
     private Verdicts() {}
 
     /** The verdicts, what asks for most first; never empty. */
-    public static List<Verdict> on(Story story) {
-        return on(new Evidence(story));
+    public static List<Verdict> on(JobTimeline timeline) {
+        return on(new Evidence(timeline));
     }
 
     static List<Verdict> on(Evidence evidence) {
@@ -48,7 +48,7 @@ public final class Verdicts {
                     .filter(verdict -> verdict.level() != Verdict.Level.NORMAL)
                     .toList();
         }
-        return earned.isEmpty() ? List.of(nothing(Totals.of(evidence.story()))) : earned;
+        return earned.isEmpty() ? List.of(nothing(Totals.of(evidence.timeline()))) : earned;
     }
 
     private static Verdict nothing(Totals totals) {
@@ -65,7 +65,7 @@ public final class Verdicts {
     /** The last runs have failed, whatever became of the triggers. */
     private static List<Verdict> failing(Evidence evidence) {
         List<End> failed = new ArrayList<>();
-        for (End end : evidence.story().ends()) {
+        for (End end : evidence.timeline().ends()) {
             if (end.outcome().succeeded()) {
                 failed.clear();
             } else if (end.completed()) {
@@ -79,14 +79,14 @@ public final class Verdicts {
                 ? "Its last run failed."
                 : "Its last %d runs failed, the first at %s."
                         .formatted(failed.size(), failed.get(0).at().truncatedTo(ChronoUnit.SECONDS));
-        String why =
-                " Run \"logs %s\" to see the output.".formatted(evidence.story().indexer());
+        String why = " Run \"logs %s\" to see the output."
+                .formatted(evidence.timeline().indexer());
         return List.of(Verdict.look(Kind.FAILING, Optional.empty(), text + why));
     }
 
     /** Triggers came under a pause. */
     private static List<Verdict> paused(Evidence evidence) {
-        long paused = evidence.story().skips().stream()
+        long paused = evidence.timeline().skips().stream()
                 .filter(skip -> skip.reason() == SkipReason.PAUSED)
                 .count();
         return paused == 0
@@ -99,8 +99,9 @@ public final class Verdicts {
 
     /** The lock was another program's: a wrapper script's. */
     private static List<Verdict> foreignHolder(Evidence evidence) {
-        long foreign =
-                evidence.story().skips().stream().filter(Skip::byForeigner).count();
+        long foreign = evidence.timeline().skips().stream()
+                .filter(Skip::byExternalHolder)
+                .count();
         if (foreign == 0) {
             return List.of();
         }
@@ -112,7 +113,7 @@ public final class Verdicts {
 
     /** Somebody has taken the lock away; until the old lease would have ended nothing starts. */
     private static List<Verdict> revoked(Evidence evidence) {
-        long skips = evidence.story().skips().stream().filter(Skip::revoked).count();
+        long skips = evidence.timeline().skips().stream().filter(Skip::revoked).count();
         if (skips == 0) {
             return List.of();
         }
@@ -124,8 +125,10 @@ public final class Verdicts {
 
     /** Several nodes ask at once and one of them runs: what the coordinator is for. */
     private static List<Verdict> sameMoment(Evidence evidence) {
-        long covered = evidence.story().skips().stream().filter(Skip::covered).count();
-        long early = evidence.story().skips().stream().filter(evidence::early).count();
+        long covered =
+                evidence.timeline().skips().stream().filter(Skip::covered).count();
+        long early =
+                evidence.timeline().skips().stream().filter(evidence::early).count();
         if (early * 2 <= covered) {
             return List.of();
         }
@@ -137,7 +140,7 @@ public final class Verdicts {
 
     /** Nodes had no lock store to ask. */
     private static List<Verdict> noStore(Evidence evidence) {
-        List<Skip> skips = evidence.story().skips().stream()
+        List<Skip> skips = evidence.timeline().skips().stream()
                 .filter(skip -> skip.reason() == SkipReason.UNAVAILABLE)
                 .toList();
         if (skips.isEmpty()) {
@@ -158,19 +161,19 @@ public final class Verdicts {
 
     /** Triggers without an id come sooner after a start than the least interval, though the run is over already. */
     private static List<Verdict> tooOften(Evidence evidence) {
-        long refused = evidence.firings().stream().filter(Verdicts::tooSoon).count();
-        if (refused == 0 || refused * RARE < evidence.firings().size()) {
+        long refused = evidence.bursts().stream().filter(Verdicts::tooSoon).count();
+        if (refused == 0 || refused * RARE < evidence.bursts().size()) {
             return List.of();
         }
         String text = ("Triggers within minInterval of the previous start: %d of %d. Trigger less often, shorten"
                         + " minInterval, or give each trigger an id (trigger --slot).")
-                .formatted(refused, evidence.firings().size());
+                .formatted(refused, evidence.bursts().size());
         return List.of(Verdict.change(Kind.TOO_OFTEN, Optional.empty(), text));
     }
 
-    private static boolean tooSoon(Firing firing) {
-        return !firing.served()
-                && firing.skips().stream()
+    private static boolean tooSoon(TriggerBurst burst) {
+        return !burst.served()
+                && burst.skips().stream()
                         .anyMatch(skip -> skip.reason() == SkipReason.DUPLICATE
                                 && skip.triggerId().isEmpty());
     }

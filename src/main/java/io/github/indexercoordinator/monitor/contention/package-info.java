@@ -1,5 +1,5 @@
 /**
- * Explains why jobs wait or are skipped. Start with {@link ContentionReading}, which reads each job's {@link Story}
+ * Explains why jobs wait or are skipped. See {@link ContentionReading}, which reads each job's {@link JobTimeline}
  * from the history. {@link Verdicts} draws the conclusions.
  */
 @NullMarked

@@ -32,7 +32,7 @@ public record CancelRoutes(KnownJobs jobs, Canceller canceller, EventPublisher e
                     result.stopped().ifPresent(this::publish);
                     request.json(toJson(job, result));
                 })
-                .onFailure(failure -> request.fail(Problems.silent(failure)));
+                .onFailure(failure -> request.fail(ErrorResponses.storesUnavailable(failure)));
     }
 
     private void publish(Revoker.Answer stopped) {

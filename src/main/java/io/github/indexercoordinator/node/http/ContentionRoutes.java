@@ -25,8 +25,8 @@ public final class ContentionRoutes implements HttpRoutes {
     private final KnownJobs indexers;
     private final Function<Instant, Future<Contention>> contention;
     private final InstantSource clock;
-    private final SharedAnswers<Contention> answers;
-    private final Turns turns = new Turns();
+    private final ResponseCache<Contention> cache;
+    private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
     /** @param clock for how long ago a {@code since} is */
     public ContentionRoutes(
@@ -34,7 +34,7 @@ public final class ContentionRoutes implements HttpRoutes {
         this.indexers = indexers;
         this.contention = contention;
         this.clock = clock;
-        answers = new SharedAnswers<>(vertx);
+        cache = new ResponseCache<>(vertx);
     }
 
     @Override
@@ -54,7 +54,7 @@ public final class ContentionRoutes implements HttpRoutes {
         // What was asked in words is the same question a moment later.
         String question = Parameters.text(request, "since").orElse("");
         // A reload changes the set of jobs, and can also do so while the answer is being read.
-        turns.take(() -> answers.to(
+        limiter.submit(() -> cache.get(
                         question + " " + Set.copyOf(indexers.ids()).hashCode(), () -> contention.apply(since)))
                 .map(known -> {
                     Collection<String> wanted = named.isEmpty() ? indexers.ids() : named;

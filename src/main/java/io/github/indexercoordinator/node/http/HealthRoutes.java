@@ -26,7 +26,7 @@ public record HealthRoutes(Readiness readiness) implements HttpRoutes {
             request.json(new JsonObject().put("status", "ready"));
         } else {
             String detail = String.join("; ", reasons);
-            Problems.send(request, 503, JsonObject.of("detail", detail, "reasons", new JsonArray(reasons)));
+            ErrorResponses.send(request, 503, JsonObject.of("detail", detail, "reasons", new JsonArray(reasons)));
         }
     }
 }

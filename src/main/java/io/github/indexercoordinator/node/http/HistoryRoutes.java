@@ -20,7 +20,7 @@ public final class HistoryRoutes implements HttpRoutes {
 
     private final History history;
     private final InstantSource clock;
-    private final Turns turns = new Turns();
+    private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
     /** @param clock for how long ago a {@code since} is */
     public HistoryRoutes(History history, InstantSource clock) {
@@ -35,7 +35,7 @@ public final class HistoryRoutes implements HttpRoutes {
 
     private void get(RoutingContext request) {
         History.Query query = query(request);
-        turns.take(() -> history.read(query))
+        limiter.submit(() -> history.read(query))
                 .map(page -> json(request, page))
                 .onSuccess(request::json)
                 .onFailure(request::fail);

@@ -97,7 +97,7 @@ public final class HttpVerticle extends VerticleBase {
         // The token rule precedes the host check, so that a command which uses a different name receives its challenge.
         tokenRule.mount(router);
         router.route().handler(request -> checkHost(request, tokenRule));
-        Problems.mount(router);
+        ErrorResponses.mount(router);
         routes.forEach(part -> part.mount(router));
         refuseOtherMethods(router);
         return router;

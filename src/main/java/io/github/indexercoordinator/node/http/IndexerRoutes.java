@@ -29,7 +29,7 @@ public final class IndexerRoutes implements HttpRoutes {
     private final LockOperations locks;
     private final EventBus eventBus;
     private final Function<String, JsonObject> settings;
-    private final Turns turns = new Turns();
+    private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
     /** @param settings what of an indexer's settings is shown */
     public IndexerRoutes(
@@ -52,7 +52,7 @@ public final class IndexerRoutes implements HttpRoutes {
     }
 
     private void list(RoutingContext request) {
-        turns.take(() ->
+        limiter.submit(() ->
                         Future.all(indexers.ids().stream().map(this::onThisNode).toList()))
                 .onSuccess(known -> request.json(
                         new JsonObject().put("node", node).put("indexers", new JsonArray(known.<JsonObject>list()))))

@@ -43,7 +43,7 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
                         .map(held -> revoke(held, now, by))
                         .orElseGet(() -> Future.succeededFuture(Optional.of(asItIs(status)))))
                 .onSuccess(done -> done.ifPresentOrElse(request::json, () -> request.fail(changed(indexer))))
-                .onFailure(failure -> request.fail(Problems.silent(failure)));
+                .onFailure(failure -> request.fail(ErrorResponses.storesUnavailable(failure)));
     }
 
     private static JsonObject asItIs(LockStatus status) {

@@ -17,13 +17,13 @@ public final class MetricsRoutes implements HttpRoutes {
 
     private final Vertx vertx;
     private final Supplier<Buffer> scrape;
-    private final SharedAnswers<Buffer> answers;
+    private final ResponseCache<Buffer> cache;
 
     /** @param scrape prints the metrics; called on a worker thread, for with a thousand indexers it takes a while */
     public MetricsRoutes(Vertx vertx, Supplier<Buffer> scrape) {
         this.vertx = vertx;
         this.scrape = scrape;
-        answers = new SharedAnswers<>(vertx);
+        cache = new ResponseCache<>(vertx);
     }
 
     @Override
@@ -32,7 +32,7 @@ public final class MetricsRoutes implements HttpRoutes {
     }
 
     private void get(RoutingContext request) {
-        answers.to("", () -> vertx.executeBlocking(scrape::get))
+        cache.get("", () -> vertx.executeBlocking(scrape::get))
                 .onSuccess(text -> request.response()
                         .putHeader(HttpHeaders.CONTENT_TYPE, TEXT)
                         .end(text)

@@ -47,10 +47,10 @@ public final class OverviewRoutes implements HttpRoutes {
     private final Supplier<Map<String, IndexerSettings>> jobs;
     private final KnownJobs configured;
     private final Function<Instant, Future<Contention>> past;
-    private final SharedAnswers<Contention> pasts;
+    private final ResponseCache<Contention> contentionCache;
     private final LedgerCache ledgers;
     private final LockOperations operations;
-    private final SharedAnswers<List<LockStatus>> programs;
+    private final ResponseCache<List<LockStatus>> programs;
     private final LockStores stores;
     private final StoreHealth health;
     private final Supplier<JsonObject> fleet;
@@ -75,12 +75,12 @@ public final class OverviewRoutes implements HttpRoutes {
         this.jobs = jobs;
         this.configured = configured;
         this.past = past;
-        pasts = new SharedAnswers<>(vertx);
+        contentionCache = new ResponseCache<>(vertx);
         this.stores = stores;
         this.health = health;
         this.fleet = fleet;
         operations = new LockOperations(stores);
-        programs = new SharedAnswers<>(vertx);
+        programs = new ResponseCache<>(vertx);
         this.clock = clock;
         this.ledgers = ledgers;
     }
@@ -94,7 +94,8 @@ public final class OverviewRoutes implements HttpRoutes {
     private void overview(RoutingContext request) {
         Instant firstHour = clock.instant().truncatedTo(ChronoUnit.HOURS).minus(HOURS - 1, ChronoUnit.HOURS);
         // A reload must not be answered with the history of the previous set of jobs.
-        pasts.to(firstHour + " " + jobs.get().keySet().hashCode(), () -> past.apply(firstHour))
+        contentionCache
+                .get(firstHour + " " + jobs.get().keySet().hashCode(), () -> past.apply(firstHour))
                 .map(known -> overview(known, request))
                 .onSuccess(request::json)
                 .onFailure(request::fail);
@@ -159,7 +160,7 @@ public final class OverviewRoutes implements HttpRoutes {
     private void locks(RoutingContext request) {
         readLocks()
                 .map(entries -> locks(entries, request))
-                .compose(answer -> programs.to("", operations::applicationLocks)
+                .compose(answer -> programs.get("", operations::applicationLocks)
                         .map(held -> answer.put("programs", LockJson.programs(held))))
                 .onSuccess(request::json)
                 .onFailure(request::fail);

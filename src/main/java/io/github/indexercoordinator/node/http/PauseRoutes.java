@@ -95,6 +95,6 @@ public record PauseRoutes(
                                 DroppedTrigger.outstanding(changed.ledger())
                                         .map(Instant::toString)
                                         .orElse(null))))
-                .onFailure(failure -> request.fail(Problems.silent(failure)));
+                .onFailure(failure -> request.fail(ErrorResponses.storesUnavailable(failure)));
     }
 }

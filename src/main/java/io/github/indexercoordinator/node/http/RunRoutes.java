@@ -22,7 +22,7 @@ public final class RunRoutes implements HttpRoutes {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     private final FleetHistory history;
-    private final Turns turns = new Turns();
+    private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
     public RunRoutes(FleetHistory history) {
         this.history = history;
@@ -37,7 +37,7 @@ public final class RunRoutes implements HttpRoutes {
 
     private void events(RoutingContext request) {
         RunReference run = RunReference.of(requiredJob(request), request.pathParam("runId"));
-        turns.take(() -> history.run(run.job(), run.id()))
+        limiter.submit(() -> history.run(run.job(), run.id()))
                 .onSuccess(page -> {
                     if (page.events().isEmpty()) {
                         request.fail(unknown(run, page));
@@ -72,7 +72,7 @@ public final class RunRoutes implements HttpRoutes {
         // A client that follows a run polls often and needs no reason, so the history is not searched for it.
         Future<RunReference> located = job.isEmpty() || after.orElse(0L) > 0
                 ? Future.succeededFuture(run)
-                : turns.take(() -> history.locate(run.job(), runId)).otherwise(run);
+                : limiter.submit(() -> history.locate(run.job(), runId)).otherwise(run);
         located.compose(found -> history.tail(found, after.orElse(0L))).onComplete(tail -> {
             if (after.isPresent()) {
                 request.json(tail.succeeded() ? withErrorLine(tail.result().json(), after.get()) : new JsonObject());
@@ -102,7 +102,7 @@ public final class RunRoutes implements HttpRoutes {
                             .formatted(PrintableText.excerpt(text)));
         }
         long offset = Long.parseLong(text);
-        turns.take(() -> (offset == 0 ? history.locate(run.job(), run.id()) : Future.succeededFuture(run))
+        limiter.submit(() -> (offset == 0 ? history.locate(run.job(), run.id()) : Future.succeededFuture(run))
                         .compose(found -> history.chunk(found, offset)))
                 .onSuccess(chunk -> request.json(chunk.json()))
                 .onFailure(cause -> request.fail(explain(run.id(), cause)));

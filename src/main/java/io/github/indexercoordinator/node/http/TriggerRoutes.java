@@ -28,11 +28,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /api/triggers/{indexer}}: asks for a run, and answers as soon as the indexer has the trigger; with {@code ?decision=true} also
- * what it has decided.
+ * {@code POST /api/triggers/{indexer}}: requests a run, and responds without waiting for the run to finish. With {@code
+ * ?decision=true}, the response includes the job's decision.
  *
- * @param triggers should wait for a decision about as long as a client likes to wait
- * @param newId makes the id of a trigger that came without
+ * @param triggers its decision timeout should be acceptable to an HTTP client
+ * @param newId generates the id of a trigger that has none
  */
 public record TriggerRoutes(
         TriggerParser parser,
@@ -55,7 +55,7 @@ public record TriggerRoutes(
             throw stopping();
         }
         try {
-            take(request, parser.parse(message(request), SOURCE));
+            dispatch(request, parser.parse(message(request), SOURCE));
         } catch (DecodeException e) {
             throw new HttpException(
                     400,
@@ -68,7 +68,7 @@ public record TriggerRoutes(
         return new HttpException(503, "The node is stopping and does not accept triggers; use another node.");
     }
 
-    /** The body with what the URL says put in. */
+    /** Merges the URL's parameters into the request body. */
     private JsonObject message(RoutingContext request) {
         @Nullable Buffer body = request.body().buffer();
         JsonObject message = body == null || body.length() == 0 ? new JsonObject() : new JsonObject(body);
@@ -80,7 +80,7 @@ public record TriggerRoutes(
         return message.put("indexer", request.pathParam("indexer"));
     }
 
-    private void take(RoutingContext request, ParsedTriggers parsed) {
+    private void dispatch(RoutingContext request, ParsedTriggers parsed) {
         parsed.rejections().forEach(this::reject);
         parsed.triggers().forEach(trigger -> route(request, trigger));
     }
@@ -97,12 +97,16 @@ public record TriggerRoutes(
     }
 
     private static void decided(RoutingContext request, Trigger trigger, JsonObject decision) {
-        boolean wanted = !request.queryParam("decision").isEmpty();
+        boolean includeDecision = !request.queryParam("decision").isEmpty();
         TriggerDecisions.skipReason(decision)
                 .flatMap(TriggerRoutes::refusal)
                 .ifPresentOrElse(
                         request::fail,
-                        () -> accepted(request, wanted ? answer(trigger).put("decision", decision) : answer(trigger)));
+                        () -> accepted(
+                                request,
+                                includeDecision
+                                        ? responseBody(trigger).put("decision", decision)
+                                        : responseBody(trigger)));
     }
 
     private static Optional<HttpException> refusal(SkipReason reason) {
@@ -118,18 +122,18 @@ public record TriggerRoutes(
         return Optional.of(new HttpException(503, "The job was not started: " + why + "."));
     }
 
-    private static JsonObject answer(Trigger trigger) {
+    private static JsonObject responseBody(Trigger trigger) {
         return new JsonObject().put("triggerId", trigger.id().orElseThrow());
     }
 
-    private static void accepted(RoutingContext request, JsonObject answer) {
+    private static void accepted(RoutingContext request, JsonObject responseBody) {
         request.response().setStatusCode(202);
-        request.json(answer);
+        request.json(responseBody);
     }
 
     private static void undecided(RoutingContext request, Trigger trigger, Throwable failure) {
         if (failure instanceof UndecidedTriggerException undecided && undecided.reason() == Reason.TIMED_OUT) {
-            accepted(request, answer(trigger));
+            accepted(request, responseBody(trigger));
         } else {
             request.fail(new HttpException(503, failure.getMessage()));
         }

@@ -29,7 +29,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
     private final ClientLockFiles files;
     private final Timers timers;
     private final BootClock clock;
-    private final Promise<Void> taken = Promise.promise();
+    private final Promise<Void> acquired = Promise.promise();
     private final Promise<Ending> ended = Promise.promise();
     private @Nullable Exec exec;
     private Future<Exec.Result> result = Future.failedFuture("not asked for yet");
@@ -39,7 +39,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
     private boolean lost;
     private boolean clientGone;
 
-    /** @param client if it is known, the locks survive a node restart */
+    /** @param client if present, the locks survive a node restart */
     ClientLock(
             List<String> names,
             Optional<ClientIdentity> client,
@@ -57,9 +57,9 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
         exec = request;
         result = request.run().onComplete(end -> {
             if (end.failed()) {
-                taken.tryFail(end.cause());
+                acquired.tryFail(end.cause());
             }
-            if (taken.future().succeeded() && client.isPresent()) {
+            if (acquired.future().succeeded() && client.isPresent()) {
                 files.delete(token);
             }
         });
@@ -68,8 +68,8 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
 
     /** Completes once the locks are taken, or with the refusal. */
     Future<Optional<Exec.Result>> answer() {
-        return Future.any(taken.future(), result)
-                .map(first -> taken.future().isComplete() ? Optional.empty() : Optional.of(result.result()));
+        return Future.any(acquired.future(), result)
+                .map(first -> acquired.future().isComplete() ? Optional.empty() : Optional.of(result.result()));
     }
 
     /** Releases the locks, or stops waiting for them. Never fails. */
@@ -123,7 +123,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
         token = run.ownerToken();
         fence = Long.toString(run.fence());
         extend(first);
-        taken.complete();
+        acquired.complete();
         return this;
     }
 

@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One live connection to a primary of Redis. Every command on it is answered or failed within the timeout, and a timeout ends the
- * connection: the answers behind it are stuck as well. It ends too when the server becomes a replica, for that keeps its clients. Used on
- * the link's context only.
+ * One connection to a Redis primary. Every command completes or fails within the timeout. A timeout closes the
+ * connection, because later replies are blocked too. So does demotion to a replica, because Redis keeps its clients
+ * connected. Used on the link's context only.
  */
 final class RedisSession extends Link.Session {
     private static final Logger LOG = LoggerFactory.getLogger(RedisSession.class);
-    /** How often the server is asked for its role, and so whether it is there. */
-    private static final Duration QUIET = Duration.ofSeconds(2);
-    /** Refusals of a server that is a replica, or is becoming one, or whose slot is another's now. */
+    /** How often the server's role is checked, which also shows that it is reachable. */
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(2);
+    /** Error codes of a server that is or is becoming a replica, or whose cluster slot has moved. */
     private static final Set<String> DEMOTED = Set.of("READONLY", "MASTERDOWN", "LOADING", "MOVED");
 
     private final Vertx vertx;
@@ -39,11 +39,11 @@ final class RedisSession extends Link.Session {
     private final RedisConnection connection;
     private final DeadlineQueue sent;
     private Handler<Response> onPush = push -> {};
-    private boolean pushes;
-    private boolean resting;
+    private boolean receivedPush;
+    private boolean paused;
     private boolean clustered;
     private String version = "";
-    private long quietTimer;
+    private long keepAliveTimer;
 
     private RedisSession(Vertx vertx, RedisAddress address, Redis client, RedisConnection connection) {
         this.vertx = vertx;
@@ -60,48 +60,48 @@ final class RedisSession extends Link.Session {
                 .exceptionHandler(cause -> lose(LinkFailure.unknown("connection to " + address.hostAndPort() + " lost: "
                         + FailureText.describe(FailureText.rootCause(cause)))))
                 .endHandler(end -> lose(LinkFailure.unknown("connection closed by " + address.hostAndPort())));
-        this.quietTimer = vertx.setTimer(QUIET.toMillis(), id -> listen());
+        this.keepAliveTimer = vertx.setTimer(KEEP_ALIVE_INTERVAL.toMillis(), id -> keepAlive());
     }
 
-    /** Opens a connection of its own client, for only the client's close frees a stuck socket. Fails with a {@link LinkFailure}. */
+    /** Uses a dedicated client, because only closing it frees a stuck socket. Fails with a {@link LinkFailure}. */
     static Link.Opening<RedisSession> open(Vertx vertx, RedisAddress address) {
         Future<Redis> client = ConnectionSettings.read(
                         vertx,
-                        () -> RedisClient.options(address, QUIET.multipliedBy(2).plus(address.timeout())))
+                        () -> RedisClient.options(
+                                address, KEEP_ALIVE_INTERVAL.multipliedBy(2).plus(address.timeout())))
                 .compose(options -> address.connectable(vertx)
                         .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS)
                         .map(target ->
                                 Redis.createClient(vertx, options.setConnectionString(RedisClient.named(target)))));
         Runnable close = () -> client.onSuccess(RedisSession::closeQuietly);
         Future<RedisSession> session = client.compose(created -> created.connect()
-                        .compose(RedisSession::admitted)
+                        .compose(RedisSession::requirePing)
                         .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS))
                 .map(connection -> new RedisSession(vertx, address, client.result(), connection))
                 .recover(cause -> {
                     close.run();
-                    return Future.failedFuture(unopened(address, cause));
+                    return Future.failedFuture(connectFailure(address, cause));
                 });
         return new Link.Opening<>(session, close);
     }
 
-    /** Asks something on a connection of its own. */
-    static <T> Future<T> once(Vertx vertx, RedisAddress address, Function<RedisSession, Future<T>> questions) {
+    /** Runs an operation on a temporary connection. */
+    static <T> Future<T> once(Vertx vertx, RedisAddress address, Function<RedisSession, Future<T>> operation) {
         return open(vertx, address)
                 .session()
-                .compose(session -> questions
+                .compose(session -> operation
                         .apply(session)
                         .onComplete(asked -> session.lose(LinkFailure.notSent("the session is no longer needed"))));
     }
 
-    // The handshake succeeds without a password where one is wanted, and while the server loads. Only an answer shows
-    // that
-    // it serves us; without a password Redis would drop us for a longer command without a word.
-    private static Future<RedisConnection> admitted(RedisConnection connection) {
+    // The handshake succeeds even if a required password is missing or the server is loading, so a reply is needed.
+    // PING is short: Redis silently disconnects an unauthenticated client that sends a longer command.
+    private static Future<RedisConnection> requirePing(RedisConnection connection) {
         return connection.send(Request.cmd(Command.PING)).map(connection);
     }
 
-    private static LinkFailure unopened(RedisAddress address, Throwable cause) {
-        LinkFailure failure = unfit(address, RedisErrors.of(cause));
+    private static LinkFailure connectFailure(RedisAddress address, Throwable cause) {
+        LinkFailure failure = explainUnknownCommand(address, RedisErrors.of(cause));
         if (failure.isMisconfiguration()) {
             return failure;
         }
@@ -124,7 +124,6 @@ final class RedisSession extends Link.Session {
         return address.title();
     }
 
-    /** Takes what the server sends unasked. */
     void onPush(Handler<Response> handler) {
         onPush = handler;
     }
@@ -147,13 +146,13 @@ final class RedisSession extends Link.Session {
 
     private void failed(Promise<?> answer, LinkFailure failure) {
         answer.tryFail(failure);
-        // The connection knows of its end before its handlers say so, or they never do.
+        // A command can fail on a closed connection before its handlers are called, and they may never be.
         if (failure.code().isEmpty() || DEMOTED.contains(failure.code())) {
             lose(failure);
         }
     }
 
-    /** Runs a script by its digest; where the server does not know that, by its text. */
+    /** Runs a script by its digest, and sends its text if the server has not cached it. */
     Future<@Nullable Response> run(RedisScript script, Object... arguments) {
         return send(call(Command.EVALSHA, script.sha(), arguments))
                 .recover(cause ->
@@ -176,41 +175,41 @@ final class RedisSession extends Link.Session {
     }
 
     private void pushed(Response push) {
-        pushes = true;
-        rest();
+        receivedPush = true;
+        yieldEventLoop();
         onPush.handle(push);
     }
 
-    /** Between two pieces of what anybody may publish others have their turn on this event loop: it fires the timers of heartbeats too. */
-    private void rest() {
-        if (!resting) {
-            resting = true;
+    /** Yields between batches of messages, so that a flood cannot delay the heartbeat timers on this event loop. */
+    private void yieldEventLoop() {
+        if (!paused) {
+            paused = true;
             connection.pause();
-            vertx.runOnContext(rested -> {
-                resting = false;
+            vertx.runOnContext(later -> {
+                paused = false;
                 connection.resume();
             });
         }
     }
 
-    private void listen() {
-        quietTimer = vertx.setTimer(QUIET.toMillis(), id -> listen());
+    private void keepAlive() {
+        keepAliveTimer = vertx.setTimer(KEEP_ALIVE_INTERVAL.toMillis(), id -> keepAlive());
         requirePrimary().onFailure(cause -> LOG.debug("a keep-alive failed", cause));
-        pushes = false;
+        receivedPush = false;
     }
 
     /** Fails, and ends the connection, if the server is a replica. */
     Future<Void> requirePrimary() {
-        // Every user may ask this, whatever his rights.
-        Request question = Request.cmd(Command.HELLO).arg("3");
-        // Behind what is published an answer may come late, and the connection is alive all the same.
-        return (pushes ? connection.send(question) : send(question)).compose(this::judge);
+        // HELLO needs no ACL permission.
+        Request hello = Request.cmd(Command.HELLO).arg("3");
+        // No timeout while messages arrive: they can delay the reply on a healthy connection.
+        return (receivedPush ? connection.send(hello) : send(hello)).compose(this::checkHello);
     }
 
-    private Future<Void> judge(@Nullable Response server) {
-        String role = told(server, "role");
-        version = told(server, "version");
-        clustered = told(server, "mode").equals("cluster");
+    private Future<Void> checkHello(@Nullable Response server) {
+        String role = field(server, "role");
+        version = field(server, "version");
+        clustered = field(server, "mode").equals("cluster");
         return role.isEmpty() || role.equals("master")
                 ? Future.succeededFuture()
                 : refused(new LinkFailure(
@@ -232,10 +231,10 @@ final class RedisSession extends Link.Session {
                 : Future.succeededFuture();
     }
 
-    private static String told(@Nullable Response server, String what) {
-        return server == null || !server.containsKey(what)
+    private static String field(@Nullable Response server, String name) {
+        return server == null || !server.containsKey(name)
                 ? ""
-                : server.get(what).toString();
+                : server.get(name).toString();
     }
 
     private Future<Void> refused(LinkFailure cause) {
@@ -246,12 +245,12 @@ final class RedisSession extends Link.Session {
     /** Fails if the server cannot keep locks. */
     Future<Void> requireScripts() {
         return send(Request.cmd(Command.EVAL).arg("return 1").arg("0"))
-                .recover(cause -> Future.failedFuture(unfit(address, RedisErrors.of(cause))))
+                .recover(cause -> Future.failedFuture(explainUnknownCommand(address, RedisErrors.of(cause))))
                 .mapEmpty();
     }
 
     /** A sentinel has none of the commands that a connection begins with, or that locks need. */
-    private static LinkFailure unfit(RedisAddress address, LinkFailure cause) {
+    private static LinkFailure explainUnknownCommand(RedisAddress address, LinkFailure cause) {
         return String.valueOf(cause.getMessage()).contains("unknown command")
                 ? new LinkFailure(
                         LinkFailure.Kind.FAULT,
@@ -264,7 +263,7 @@ final class RedisSession extends Link.Session {
 
     @Override
     void close(LinkFailure cause) {
-        vertx.cancelTimer(quietTimer);
+        vertx.cancelTimer(keepAliveTimer);
         closeQuietly(client);
         sent.fail(LinkFailure.unknown(String.valueOf(cause.getMessage())));
     }

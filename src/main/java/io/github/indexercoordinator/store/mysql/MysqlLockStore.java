@@ -49,7 +49,7 @@ public final class MysqlLockStore implements LockStore {
         this.names = names;
         statements = new Statements(names.table());
         getLocks = new GetLocks(names, address.idleSeconds());
-        Greeting greeting = new Greeting(names, statements);
+        SessionInitializer initializer = new SessionInitializer(names, statements);
         WriteProbe probe = new WriteProbe(names.table());
         HealthCheck<MysqlSession> writable =
                 new HealthCheck<>(probe::withoutChange, probe::withCommit).after(MysqlSession::requireWritable);
@@ -59,18 +59,18 @@ public final class MysqlLockStore implements LockStore {
                 address,
                 random,
                 health.writes(),
-                session -> greeting.greet(session).compose(ready -> getLocks.begin(session)),
+                session -> initializer.initialize(session).compose(ready -> getLocks.begin(session)),
                 writable);
         reads = new MysqlLink(
                 vertx,
                 address.named(address.name() + "-looks"),
                 random,
                 health.reads(),
-                greeting::greet,
+                initializer::initialize,
                 writable.forReader(
                                 writes::isUp,
                                 () -> writes.use(session -> writable.routine().apply(session)))
-                        .after(greeting::look));
+                        .after(initializer::checkTable));
     }
 
     @Override

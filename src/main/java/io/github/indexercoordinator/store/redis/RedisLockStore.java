@@ -37,10 +37,10 @@ public final class RedisLockStore implements LockStore {
     private static final RedisScript PROBE = RedisScript.ofResource("/lua/probe.lua");
 
     /** Longer than a year, so that even a yearly job keeps its last run until it is overdue. */
-    private static final Duration KEPT = Duration.ofDays(400);
+    private static final Duration LEDGER_RETENTION = Duration.ofDays(400);
 
-    private static final int LEDGER = 2;
-    private static final int FIRST_LOCK = 3;
+    private static final int LEDGER_INDEX = 2;
+    private static final int FIRST_LOCK_INDEX = 3;
 
     private final String name;
     private final RedisLink writes;
@@ -109,7 +109,7 @@ public final class RedisLockStore implements LockStore {
 
     @Override
     public Future<View> write(Write write) {
-        List<String> used = keys(write.names());
+        List<String> scriptKeys = keys(write.names());
         List<String> arguments = new ArrayList<>(List.of(
                 Integer.toString(write.names().size()),
                 write.expectedLedger(),
@@ -117,13 +117,13 @@ public final class RedisLockStore implements LockStore {
                 write.ownerToken(),
                 write.newOwner(),
                 Long.toString(write.ttl().toMillis()),
-                Long.toString(kept(write).toSeconds())));
-        used.add(write.event()
+                Long.toString(ledgerRetention(write).toSeconds())));
+        scriptKeys.add(write.event()
                 .filter(event -> FrequentRuns.includes(event.json()))
                 .map(event -> FrequentRuns.stream(keys.history(), event.job()))
                 .orElseGet(() -> keys.history(write.names().get(0))));
         if (write.names().stream().anyMatch(LockKeys::isChosen)) {
-            used.add(keys.held());
+            scriptKeys.add(keys.held());
         }
         write.event().ifPresent(event -> {
             arguments.addAll(List.of(
@@ -134,10 +134,11 @@ public final class RedisLockStore implements LockStore {
                     Integer.toString(keys.maxEntries()),
                     Long.toString(keys.keep().toMillis())));
         });
-        return run(writes, used, arguments)
+        return run(writes, scriptKeys, arguments)
                 .onFailure(writes::verify)
-                .map(answer ->
-                        answer != null && answer.size() == 2 ? done(answer, write) : view(answer, write.names()));
+                .map(answer -> answer != null && answer.size() == 2
+                        ? viewAfterWrite(answer, write)
+                        : view(answer, write.names()));
     }
 
     /** Runs store.lua, which first asks for a change of the {@link PauseKey} to be copied into the ledger. */
@@ -150,7 +151,7 @@ public final class RedisLockStore implements LockStore {
             return link.run(
                             PauseKey.COPY,
                             scriptKeys.subList(0, 1),
-                            change.get().copyArguments(KEPT))
+                            change.get().copyArguments(LEDGER_RETENTION))
                     .compose(copied -> run(link, scriptKeys, arguments));
         });
     }
@@ -166,8 +167,10 @@ public final class RedisLockStore implements LockStore {
                                 .toList());
     }
 
-    private static Duration kept(Write write) {
-        return LockKeys.isChosen(write.names().get(0)) ? write.ttl().plus(APPLICATION_LEDGER_RETENTION) : KEPT;
+    private static Duration ledgerRetention(Write write) {
+        return LockKeys.isChosen(write.names().get(0))
+                ? write.ttl().plus(APPLICATION_LEDGER_RETENTION)
+                : LEDGER_RETENTION;
     }
 
     private List<String> keys(List<String> names) {
@@ -179,7 +182,7 @@ public final class RedisLockStore implements LockStore {
     }
 
     /** The script does not list the locks after a write that has acquired or released all of them. */
-    private static View done(Response answer, Write write) {
+    private static View viewAfterWrite(Response answer, Write write) {
         Lock now = write.acquires() ? new Lock(write.ownerToken(), Optional.of(write.ttl())) : Lock.FREE;
         return new View(
                 true,
@@ -193,7 +196,7 @@ public final class RedisLockStore implements LockStore {
             throw new IllegalStateException("unexpected empty response from store.lua");
         }
         List<Lock> locks = new ArrayList<>(names.size());
-        for (int i = FIRST_LOCK; i < answer.size(); i += 2) {
+        for (int i = FIRST_LOCK_INDEX; i < answer.size(); i += 2) {
             String owner = answer.get(i).toString();
             long left = answer.get(i + 1).toLong();
             // PTTL is -1 for a lock without an expiry, and 0 in a lock's last millisecond.
@@ -203,7 +206,7 @@ public final class RedisLockStore implements LockStore {
         return new View(
                 answer.get(0).toInteger() == 1,
                 answer.get(1).toLong(),
-                answer.get(LEDGER).toString(),
+                answer.get(LEDGER_INDEX).toString(),
                 locks);
     }
 

@@ -13,7 +13,7 @@ import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkFailure.Kind;
 import io.github.indexercoordinator.store.link.RedisScript;
-import io.github.indexercoordinator.store.redis.UntakenEvents.Numbered;
+import io.github.indexercoordinator.store.redis.UnpublishedEvents.Numbered;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -60,7 +60,7 @@ public final class RedisPublisher implements EventPublisher {
     private final UnaryOperator<String> ledgers;
     private final Consumer<Runnable> later;
     private final Runnable onDiscard;
-    private final UntakenEvents untaken = new UntakenEvents(event -> discard(event, "the buffer is full"));
+    private final UnpublishedEvents unpublished = new UnpublishedEvents(event -> discard(event, "the buffer is full"));
     private final Set<Future<?>> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean catchingUp = new AtomicBoolean();
     private final RefusedEvents refusals = new RefusedEvents();
@@ -104,8 +104,8 @@ public final class RedisPublisher implements EventPublisher {
         if (publishedByStore || event instanceof Heartbeat) {
             return;
         }
-        Numbered fresh = untaken.number(event);
-        if (!untaken.keepBehindOthers(fresh)) {
+        Numbered fresh = unpublished.number(event);
+        if (!unpublished.addIfBacklogged(fresh)) {
             Future<?> sending = send(event, false).andThen(sent -> {
                 if (sent.succeeded()) {
                     refusals.accepted();
@@ -122,7 +122,7 @@ public final class RedisPublisher implements EventPublisher {
     public Future<?> close() {
         return Future.join(List.copyOf(inFlight)).otherwiseEmpty().andThen(done -> {
             closed = true;
-            List<CoordinatorEvent> buffered = untaken.drain();
+            List<CoordinatorEvent> buffered = unpublished.drain();
             if (!buffered.isEmpty()) {
                 LOG.warn("stopping before Redis has stored all events: {} discarded", buffered.size());
                 buffered.forEach(event -> discard(event, "the node is stopping"));
@@ -196,7 +196,7 @@ public final class RedisPublisher implements EventPublisher {
             discardRefused(event, cause);
             return;
         }
-        untaken.keep(event);
+        unpublished.add(event);
         if (catchingUp.compareAndSet(false, true)) {
             LOG.warn("cannot publish events to Redis; buffering up to 1,000: {}", cause.getMessage());
             later.accept(this::catchUp);
@@ -217,7 +217,7 @@ public final class RedisPublisher implements EventPublisher {
 
     private void catchUp() {
         if (!closed) {
-            untaken.oldest().ifPresentOrElse(this::sendLate, this::caughtUp);
+            unpublished.oldest().ifPresentOrElse(this::sendLate, this::caughtUp);
         }
     }
 
@@ -240,21 +240,21 @@ public final class RedisPublisher implements EventPublisher {
     }
 
     private void next(Numbered done) {
-        untaken.remove(done);
+        unpublished.remove(done);
         catchUp();
     }
 
     private void caughtUp() {
         catchingUp.set(false);
         long late = sentLate.getAndSet(0);
-        long dropped = untaken.dropped();
+        long dropped = unpublished.dropped();
         if (dropped > 0) {
             LOG.warn("Redis accepts events again: {} published late, {} dropped", late, dropped);
         } else {
             LOG.info("Redis accepts events again: {} published late", late);
         }
         // Another thread may have buffered an event while catchingUp was still set.
-        if (untaken.oldest().isPresent() && catchingUp.compareAndSet(false, true)) {
+        if (unpublished.oldest().isPresent() && catchingUp.compareAndSet(false, true)) {
             later.accept(this::catchUp);
         }
     }

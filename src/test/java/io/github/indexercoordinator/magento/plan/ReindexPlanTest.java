@@ -123,7 +123,7 @@ final class ReindexPlanTest {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(
                 command("bin/magento", "indexer:reindex", "price"), plan.begin().result());
-        plan.heard(SUCCESS);
+        plan.onOutput(SUCCESS);
         built("price");
         assertEquals(
                 new Next.Done(new RunResult(0, true, Optional.empty(), List.of())),
@@ -136,10 +136,10 @@ final class ReindexPlanTest {
         assertEquals(
                 command("bin/magento", "indexer:reindex", "price"), plan.begin().result());
         for (int i = 0; i < 4; i++) {
-            plan.heard(SUCCESS);
+            plan.onOutput(SUCCESS);
             assertEquals(REINDEX, words(plan.ended(0).result()));
         }
-        plan.heard(SUCCESS);
+        plan.onOutput(SUCCESS);
         assertEquals(
                 new Next.Done(new RunResult(0, false, Optional.of("no-op"), List.of())),
                 plan.ended(0).result());
@@ -149,14 +149,14 @@ final class ReindexPlanTest {
     void whatSomebodyElseWasBuildingIsBuiltAgainAlone() {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(REINDEX, words(plan.begin().result()));
-        plan.heard(SUCCESS);
-        plan.heard("Catalog Search index has been rebuilt successfully in 00:00:00");
+        plan.onOutput(SUCCESS);
+        plan.onOutput("Catalog Search index has been rebuilt successfully in 00:00:00");
         built("price");
         states.put("search", new IndexerState("working", "2026-11-30 10:00:04"));
         assertEquals(
                 List.of("bin/magento", "indexer:reindex", "search"),
                 words(plan.ended(0).result()));
-        plan.heard("Catalog Search index has been rebuilt successfully in 00:00:20");
+        plan.onOutput("Catalog Search index has been rebuilt successfully in 00:00:20");
         built("search");
         assertEquals(
                 new Next.Done(new RunResult(0, true, Optional.empty(), List.of())),
@@ -186,11 +186,11 @@ final class ReindexPlanTest {
         states.put("price", new IndexerState("working", "2026-11-30 09:00:00"));
         ReindexPlan plan = plan(RunInfo.NONE);
         assertThat(words(plan.begin().result())).isEqualTo(REINDEX);
-        plan.heard("Product Price index is locked by another reindex process. Skipping.");
+        plan.onOutput("Product Price index is locked by another reindex process. Skipping.");
         assertThat(words(plan.ended(1).result())).containsExactly("bin/magento", "indexer:status", "price");
-        plan.heard("| price | Product Price | Processing | Schedule |");
+        plan.onOutput("| price | Product Price | Processing | Schedule |");
         assertThat(words(plan.ended(0).result())).contains("indexer:status");
-        plan.heard("| price | Product Price | Reindex required | Schedule |");
+        plan.onOutput("| price | Product Price | Reindex required | Schedule |");
         assertThat(words(plan.ended(0).result())).isEqualTo(REINDEX);
     }
 
@@ -231,10 +231,10 @@ final class ReindexPlanTest {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(
                 command("bin/magento", "indexer:reindex", "price"), plan.begin().result());
-        plan.heard("1213 Deadlock found");
+        plan.onOutput("1213 Deadlock found");
         Next again = plan.ended(1).result();
         assertEquals(REINDEX, ((Next.Command) again).words());
-        plan.heard(SUCCESS);
+        plan.onOutput(SUCCESS);
         built("price");
         assertEquals(
                 new Next.Done(new RunResult(0, true, Optional.empty(), List.of())),
@@ -258,7 +258,7 @@ final class ReindexPlanTest {
                 command("bin/magento", "indexer:reindex", "price", "search"),
                 plan.begin().result());
         assertEquals(new IndexerState("invalid", "2026-11-30 09:59:30"), states.get("search"));
-        plan.heard(SUCCESS);
+        plan.onOutput(SUCCESS);
         built("price");
         built("search");
         assertEquals(
@@ -346,7 +346,7 @@ final class ReindexPlanTest {
     private Optional<String> cronEnds(String saying) {
         ReindexPlan plan = plan(List.of("bin/magento", "cron:run", "--group=index"), RunInfo.NONE);
         assertEquals("cron:run", words(plan.begin().result()).get(1));
-        plan.heard(saying);
+        plan.onOutput(saying);
         return ((Next.Done) plan.ended(0).result()).result().detail();
     }
 

@@ -12,7 +12,7 @@ final class Sketch {
     static final Instant START = Instant.parse("2026-11-30T00:00:00Z");
     private static final Instant END = START.plus(Duration.ofHours(24));
 
-    private final Stories stories = new Stories(List.of("price"), START);
+    private final TimelineCollector timelines = new TimelineCollector(List.of("price"), START);
     private int runs;
 
     /** A run that a trigger began; the result is its id. */
@@ -101,14 +101,14 @@ final class Sketch {
                 .put("indexer", "price")
                 .put("node", node)
                 .put("at", START.plus(at).toString());
-        stories.accept(event);
+        timelines.accept(event);
     }
 
-    Story story() {
-        return Objects.requireNonNull(stories.told(END, List.of()).get("price"));
+    JobTimeline timeline() {
+        return Objects.requireNonNull(timelines.build(END, List.of()).get("price"));
     }
 
     List<Verdict> verdicts() {
-        return Verdicts.on(story());
+        return Verdicts.on(timeline());
     }
 }

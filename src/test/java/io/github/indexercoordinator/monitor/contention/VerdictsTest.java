@@ -123,7 +123,7 @@ class VerdictsTest {
     }
 
     private int late() {
-        return new Evidence(sketch.story()).outlasted().size();
+        return new Evidence(sketch.timeline()).outlasted().size();
     }
 
     @Test

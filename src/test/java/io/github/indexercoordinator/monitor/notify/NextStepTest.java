@@ -2,8 +2,8 @@ package io.github.indexercoordinator.monitor.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.cli.CliEnvironment;
 import io.github.indexercoordinator.cli.CommandLines;
-import io.github.indexercoordinator.cli.HostParts;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.e2e.Fleet;
@@ -30,7 +30,7 @@ final class NextStepTest {
     @Test
     void everyCommandIsRecognized() throws Exception {
         Configuration configured = Fleet.configuration("web1", "");
-        HostParts host = new HostParts(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
+        CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         Set<String> commands = CommandLines.create(file -> configured, configuration -> 0, host)
                 .getSubcommands()
                 .keySet();

@@ -301,7 +301,7 @@ class AccessTest {
                         router -> router.route().handler(BodyHandler.create(false))));
         String deployment = vertx.deployVerticle(server).await(10, SECONDS);
         try (LogCapture router = new LogCapture(RoutingContext.class);
-                LogCapture ours = new LogCapture(Problems.class)) {
+                LogCapture ours = new LogCapture(ErrorResponses.class)) {
             try (Socket client = new RawHttp(server.port()).connect()) {
                 String unfinished = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{";
                 client.getOutputStream().write(unfinished.getBytes(StandardCharsets.US_ASCII));

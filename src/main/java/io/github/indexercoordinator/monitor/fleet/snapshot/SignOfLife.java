@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a lease's time tells of its holder: it is set to the whole TTL at each heartbeat.
+ * A holder's liveness, derived from the lock's remaining TTL, which each heartbeat resets.
  *
- * @param renewedAgo when the last heartbeat was, or the lock was won
- * @param alive false when three heartbeats have not come
+ * @param renewedAgo the time since the last heartbeat or the grant
+ * @param alive false after three missed heartbeats, or sooner with a short TTL
  */
 public record SignOfLife(Duration renewedAgo, boolean alive) {
-    private static final int MISSED = 3;
+    private static final int MAX_MISSED_HEARTBEATS = 3;
 
-    /** Empty when nothing can be said: of another program's lock, of a revoked one, of one without end. */
+    /** Empty for an external lock, a revoked lock or a lock without an expiry. */
     static Optional<SignOfLife> of(Holder holder, IndexerSettings settings) {
         return holder.node().flatMap(node -> holder.remainingTtl()).map(left -> {
             Duration ago = settings.ttl().minus(left);
@@ -28,7 +28,7 @@ public record SignOfLife(Duration renewedAgo, boolean alive) {
     private static SignOfLife of(Duration ago, IndexerSettings settings) {
         // With a short TTL, the lock would expire before three heartbeats are missed.
         Duration halfway = settings.ttl().plus(settings.heartbeat()).dividedBy(2);
-        Duration limit = Collections.min(List.of(settings.heartbeat().multipliedBy(MISSED), halfway));
+        Duration limit = Collections.min(List.of(settings.heartbeat().multipliedBy(MAX_MISSED_HEARTBEATS), halfway));
         return new SignOfLife(ago, ago.compareTo(limit) <= 0);
     }
 

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-final class TriesTest {
+final class RetryBackoffTest {
     private static List<Duration> pauses(Verdict always, double jitter) {
         List<Duration> pauses = new ArrayList<>();
-        Tries tries = Tries.NONE.plus(always);
-        for (Optional<Duration> next = tries.next(always, jitter);
+        RetryBackoff backoff = RetryBackoff.NONE.plus(always);
+        for (Optional<Duration> next = backoff.next(always, jitter);
                 next.isPresent();
-                next = tries.next(always, jitter)) {
+                next = backoff.next(always, jitter)) {
             pauses.add(next.get());
-            tries = tries.plus(always);
+            backoff = backoff.plus(always);
         }
         return pauses;
     }
@@ -43,7 +43,7 @@ final class TriesTest {
 
     @Test
     void theTwoAreCountedApart() {
-        Tries locked = Tries.NONE.plus(Verdict.MAGENTO_LOCKED).plus(Verdict.MAGENTO_LOCKED);
+        RetryBackoff locked = RetryBackoff.NONE.plus(Verdict.MAGENTO_LOCKED).plus(Verdict.MAGENTO_LOCKED);
         assertTrue(locked.plus(Verdict.RETRYABLE).next(Verdict.RETRYABLE, 0).isPresent());
     }
 

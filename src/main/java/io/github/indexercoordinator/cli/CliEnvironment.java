@@ -5,17 +5,13 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.time.BootClock;
 import java.util.Map;
 
-/**
- * What commands need of the machine they run on.
- *
- * @param environment the process's
- */
-public record HostParts(BootClock clock, Map<String, String> environment, Launchers launchers) {
-    /** Makes what starts commands under the guard. */
+/** The clock, environment variables and process launcher that CLI commands use. */
+public record CliEnvironment(BootClock clock, Map<String, String> environment, Launchers launchers) {
+    /** Creates the launcher that starts commands under the guard. */
     @FunctionalInterface
     public interface Launchers {
         /**
-         * Makes it; asks the host what it has, so it may block a moment.
+         * May block briefly while it checks the host's tools.
          *
          * @throws CommandStartException if this host lacks what a guard needs
          */

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
-    private final Turns turns = new Turns();
+class HistoryReadLimiterTest {
+    private final HistoryReadLimiter limiter = new HistoryReadLimiter();
     private final List<Promise<String>> begun = new ArrayList<>();
 
     @Test
@@ -40,7 +40,7 @@ class TurnsTest {
     private List<Future<String>> ask(int count) {
         List<Future<String>> answers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            answers.add(turns.take(() -> {
+            answers.add(limiter.submit(() -> {
                 Promise<String> answer = Promise.promise();
                 begun.add(answer);
                 return answer.future();

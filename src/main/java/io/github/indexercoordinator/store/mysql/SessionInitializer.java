@@ -8,40 +8,40 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is done in each new session before it is used: its settings, and the table, if it is missing and may be made. */
-final class Greeting {
-    private static final Logger LOG = LoggerFactory.getLogger(Greeting.class);
+/** Prepares each new session: applies its settings, and creates or upgrades the lock table if needed and permitted. */
+final class SessionInitializer {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionInitializer.class);
     private static final String UNKNOWN_TABLE = "1146";
     private static final String UNKNOWN_COLUMN = "1054";
 
     private final MysqlNames names;
     private final Statements statements;
 
-    Greeting(MysqlNames names, Statements statements) {
+    SessionInitializer(MysqlNames names, Statements statements) {
         this.names = names;
         this.statements = statements;
     }
 
-    Future<Void> greet(MysqlSession session) {
+    Future<Void> initialize(MysqlSession session) {
         return session.query("SET SESSION sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION'")
                 .compose(set -> session.query("SET SESSION TRANSACTION READ WRITE"))
-                .compose(set -> look(session))
+                .compose(set -> checkTable(session))
                 .recover(cause ->
                         cause instanceof LinkFailure failure && failure.code().equals(UNKNOWN_TABLE)
-                                ? session.requireWritable().compose(writable -> make(session, failure))
+                                ? session.requireWritable().compose(writable -> createTable(session, failure))
                                 : upgrade(session, cause));
     }
 
     /** Fails if the table cannot be read. */
-    Future<Void> look(MysqlSession session) {
+    Future<Void> checkTable(MysqlSession session) {
         return session.run(List.of(statements.look(List.of("")))).mapEmpty();
     }
 
-    private Future<Void> make(MysqlSession session, LinkFailure missing) {
+    private Future<Void> createTable(MysqlSession session, LinkFailure missing) {
         return session.query(statements.schema())
-                .onSuccess(made -> LOG.info("created the table {} in MySQL", names.table()))
-                .compose(made -> look(session))
-                .recover(cause -> Future.failedFuture(unmakeable(cause, missing)));
+                .onSuccess(created -> LOG.info("created the table {} in MySQL", names.table()))
+                .compose(created -> checkTable(session))
+                .recover(cause -> Future.failedFuture(explainCreateFailure(cause, missing)));
     }
 
     private Future<Void> upgrade(MysqlSession session, Throwable cause) {
@@ -50,11 +50,11 @@ final class Greeting {
         }
         return session.requireWritable()
                 .compose(writable -> Format1Mysql.addColumns(session, names.database(), names.table()))
-                .compose(added -> look(session))
-                .recover(still -> Future.failedFuture(unusable(still)));
+                .compose(added -> checkTable(session))
+                .recover(still -> Future.failedFuture(explainMissingColumns(still)));
     }
 
-    private Throwable unmakeable(Throwable cause, LinkFailure missing) {
+    private Throwable explainCreateFailure(Throwable cause, LinkFailure missing) {
         return cause instanceof LinkFailure failure && failure.kind() == LinkFailure.Kind.FAULT
                 ? new LinkFailure(
                         LinkFailure.Kind.FAULT,
@@ -65,7 +65,7 @@ final class Greeting {
                 : cause;
     }
 
-    private Throwable unusable(Throwable cause) {
+    private Throwable explainMissingColumns(Throwable cause) {
         return cause instanceof LinkFailure failure && failure.code().equals(UNKNOWN_COLUMN)
                 ? new LinkFailure(
                         LinkFailure.Kind.FAULT,

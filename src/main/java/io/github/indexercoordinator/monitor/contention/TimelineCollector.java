@@ -11,11 +11,11 @@ import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.OwnerToken;
-import io.github.indexercoordinator.monitor.contention.Story.Begin;
-import io.github.indexercoordinator.monitor.contention.Story.End;
-import io.github.indexercoordinator.monitor.contention.Story.Loss;
-import io.github.indexercoordinator.monitor.contention.Story.Skip;
-import io.github.indexercoordinator.monitor.contention.Story.Wait;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.End;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Loss;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Wait;
 import io.github.indexercoordinator.monitor.history.SkipCount;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -30,33 +30,30 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Sorts events into the stories of some indexers. What cannot be understood, and what lies before the time looked at, is passed over.
- * Not thread-safe.
- */
-final class Stories implements Consumer<JsonObject> {
+/** Groups events by job. Ignores events that are unreadable or outside the time range. Not thread-safe. */
+final class TimelineCollector implements Consumer<JsonObject> {
     private static final int NEWEST_SKIPS = 10;
     private static final int NEWEST_RUNS = 20;
-    /** Of all indexers together: an event takes about 3 kB of memory. */
-    private static final int MOST_RUNS = 4_000;
+    /** The limit for all jobs together, because an event takes about 3 kB of memory. */
+    private static final int MAX_TOTAL_RUNS = 4_000;
 
-    /** With times far from here one cannot reckon; anybody may write them into the history. */
-    private static final Duration LONGEST = Duration.ofDays(400);
+    /** Any client can write to the history, and extreme timestamps would overflow the calculations. */
+    private static final Duration MAX_RANGE = Duration.ofDays(400);
 
     private final Instant since;
-    private final Map<String, Notes> notes;
+    private final Map<String, JobEvents> byJob;
     private final int newestRuns;
-    // Thousands of skips have the same few names in them.
-    private final Map<String, String> words = new HashMap<>();
+    // Interned, because thousands of skips contain the same few names.
+    private final Map<String, String> strings = new HashMap<>();
     private final Map<RunOutcome, RunOutcome> outcomes = new HashMap<>();
 
-    Stories(Collection<String> indexers, Instant since) {
+    TimelineCollector(Collection<String> indexers, Instant since) {
         this.since = since;
-        newestRuns = Math.min(NEWEST_RUNS, Math.max(5, MOST_RUNS / Math.max(1, indexers.size())));
-        notes = indexers.stream().collect(Collectors.toMap(Function.identity(), indexer -> new Notes()));
+        newestRuns = Math.min(NEWEST_RUNS, Math.max(5, MAX_TOTAL_RUNS / Math.max(1, indexers.size())));
+        byJob = indexers.stream().collect(Collectors.toMap(Function.identity(), indexer -> new JobEvents()));
     }
 
-    private static final class Notes {
+    private static final class JobEvents {
         private final List<Begin> begins = new ArrayList<>();
         private final List<End> ends = new ArrayList<>();
         private final List<Loss> losses = new ArrayList<>();
@@ -68,45 +65,45 @@ final class Stories implements Consumer<JsonObject> {
 
     @Override
     public void accept(JsonObject event) {
-        Notes of = event.getValue("indexer") instanceof String indexer ? notes.get(indexer) : null;
-        if (of != null) {
-            EventReader.read(event).ifPresent(published -> note(of, published));
+        JobEvents job = event.getValue("indexer") instanceof String indexer ? byJob.get(indexer) : null;
+        if (job != null) {
+            EventReader.read(event).ifPresent(published -> add(job, published));
         }
     }
 
-    private void note(Notes of, PublishedEvent published) {
+    private void add(JobEvents job, PublishedEvent published) {
         CoordinatorEvent event = published.event();
         Instant at = event.at();
-        if (at.isBefore(since) || at.isAfter(since.plus(LONGEST))) {
+        if (at.isBefore(since) || at.isAfter(since.plus(MAX_RANGE))) {
             return;
         }
-        String node = word(published.node());
+        String node = intern(published.node());
         if (event instanceof LockWon won) {
             if (won.run().kind().countsAsResult()) {
-                of.begins.add(begin(node, won));
+                job.begins.add(begin(node, won));
             }
-            keep(published.json(), of.newestRuns, 2 * newestRuns);
+            keep(published.json(), job.newestRuns, 2 * newestRuns);
         } else if (event instanceof Released released) {
             if (released.run().kind().countsAsResult()) {
-                of.ends.add(new End(
+                job.ends.add(new End(
                         at,
                         released.run().runId(),
                         outcomes.computeIfAbsent(released.outcome(), same -> same),
                         released.duration()));
             }
-            keep(published.json(), of.newestRuns, 2 * newestRuns);
+            keep(published.json(), job.newestRuns, 2 * newestRuns);
         } else if (event instanceof LockLost) {
-            of.losses.add(new Loss(at, node));
+            job.losses.add(new Loss(at, node));
         } else if (event instanceof Queued) {
-            of.waits.add(new Wait(at, node));
+            job.waits.add(new Wait(at, node));
         } else if (event instanceof Skipped skipped) {
-            of.skips.add(skip(node, skipped));
-            keep(published.json(), of.newestSkips, NEWEST_SKIPS);
+            job.skips.add(skip(node, skipped));
+            keep(published.json(), job.newestSkips, NEWEST_SKIPS);
         }
     }
 
-    private static void keep(JsonObject event, List<JsonObject> newest, int most) {
-        if (newest.size() < most) {
+    private static void keep(JsonObject event, List<JsonObject> newest, int limit) {
+        if (newest.size() < limit) {
             newest.add(event);
         }
     }
@@ -115,10 +112,10 @@ final class Stories implements Consumer<JsonObject> {
         return new Begin(
                 won.at(),
                 node,
-                word(won.reason()),
+                intern(won.reason()),
                 won.run().runId(),
                 won.run().triggerId(),
-                won.previous().flatMap(PreviousRun::node).map(this::word),
+                won.previous().flatMap(PreviousRun::node).map(this::intern),
                 won.previous().map(PreviousRun::runId));
     }
 
@@ -127,43 +124,43 @@ final class Stories implements Consumer<JsonObject> {
                 skipped.at(),
                 node,
                 skipped.reason(),
-                skipped.holder().map(this::word),
+                skipped.holder().map(this::intern),
                 skipped.holderOwner()
                         .map(owner -> OwnerToken.revoked(owner) ? OwnerToken.REVOKED : OwnerToken.runId(owner)),
                 skipped.triggerId(),
                 skipped.intoRun());
     }
 
-    private String word(String text) {
-        return words.computeIfAbsent(text, same -> same);
+    private String intern(String text) {
+        return strings.computeIfAbsent(text, same -> same);
     }
 
-    /** The stories by indexer, up to a moment. */
-    Map<String, Story> told(Instant until, List<SkipCount> counted) {
+    /** The timelines by job name. */
+    Map<String, JobTimeline> build(Instant until, List<SkipCount> counted) {
         Map<String, List<SkipCount>> counts = counted.stream().collect(Collectors.groupingBy(SkipCount::indexer));
-        return notes.entrySet().stream()
+        return byJob.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey,
-                        entry -> story(
+                        entry -> timeline(
                                 entry.getKey(),
                                 entry.getValue(),
                                 until,
                                 counts.getOrDefault(entry.getKey(), List.of()))));
     }
 
-    private Story story(String indexer, Notes of, Instant until, List<SkipCount> counts) {
-        return new Story(
+    private JobTimeline timeline(String indexer, JobEvents job, Instant until, List<SkipCount> counts) {
+        return new JobTimeline(
                 indexer,
                 since,
                 until,
-                inOrder(of.begins, Begin::at),
-                inOrder(of.ends, End::at),
-                inOrder(of.losses, Loss::at),
-                inOrder(of.waits, Wait::at),
-                inOrder(of.skips, Skip::at),
+                inOrder(job.begins, Begin::at),
+                inOrder(job.ends, End::at),
+                inOrder(job.losses, Loss::at),
+                inOrder(job.waits, Wait::at),
+                inOrder(job.skips, Skip::at),
                 counts,
-                of.newestRuns,
-                of.newestSkips);
+                job.newestRuns,
+                job.newestSkips);
     }
 
     private static <T> List<T> inOrder(List<T> events, Function<T, Instant> at) {

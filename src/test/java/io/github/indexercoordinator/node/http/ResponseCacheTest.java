@@ -13,27 +13,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
-class SharedAnswersTest {
+class ResponseCacheTest {
     private final Promise<String> answer = Promise.promise();
     private final AtomicInteger made = new AtomicInteger();
 
     @Test
     void whoAsksTheSameMeanwhileSharesTheAnswer(Vertx vertx) {
-        SharedAnswers<String> shared = new SharedAnswers<>(vertx);
+        ResponseCache<String> shared = new ResponseCache<>(vertx);
 
-        assertSame(shared.to("24h", this::make), shared.to("24h", this::make));
+        assertSame(shared.get("24h", this::make), shared.get("24h", this::make));
         assertEquals(1, made.get());
-        assertSame(answer.future(), shared.to("1h", this::make));
+        assertSame(answer.future(), shared.get("1h", this::make));
         assertEquals(2, made.get());
     }
 
     @Test
     void afterAWhileItIsMadeAnew(Vertx vertx) throws Exception {
-        SharedAnswers<String> shared = new SharedAnswers<>(vertx);
+        ResponseCache<String> shared = new ResponseCache<>(vertx);
         answer.complete("old");
 
         eventually("made again", () -> {
-            assertEquals("old", shared.to("24h", this::make).result());
+            assertEquals("old", shared.get("24h", this::make).result());
             return made.get() > 1;
         });
     }

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class UnbuiltTest {
+final class UnbuiltIndexersTest {
     private static final IndexerState EARLIER = new IndexerState("valid", "2026-11-30 09:00:00");
     private static final IndexerState LATER = new IndexerState("valid", "2026-11-30 10:00:05");
 
     /** What is not built of price, which search is built with. */
     private static Set<String> unbuilt(IndexerState price, IndexerState search) {
-        return Unbuilt.of(
+        return UnbuiltIndexers.of(
                 Set.of("price"),
                 Set.of("search"),
                 Map.of("price", EARLIER, "search", EARLIER),
@@ -44,7 +44,7 @@ final class UnbuiltTest {
 
     @Test
     void withoutAnAnswerOrAnIndexerNothingIsKnownToBeMissing() {
-        assertEquals(Set.of(), Unbuilt.of(Set.of("price"), Set.of(), Map.of(), Optional.empty()));
-        assertEquals(Set.of(), Unbuilt.of(Set.of("gone"), Set.of(), Map.of(), Optional.of(Map.of())));
+        assertEquals(Set.of(), UnbuiltIndexers.of(Set.of("price"), Set.of(), Map.of(), Optional.empty()));
+        assertEquals(Set.of(), UnbuiltIndexers.of(Set.of("gone"), Set.of(), Map.of(), Optional.of(Map.of())));
     }
 }

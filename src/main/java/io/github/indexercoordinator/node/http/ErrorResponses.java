@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers errors as problem details (RFC 9457). A handler throws an {@link HttpException} whose payload says what is wrong; later, when a
- * future completes, it fails the request with one.
+ * Sends errors as problem details (RFC 9457). A handler throws an {@link HttpException} whose payload describes the
+ * error. An asynchronous handler fails the request with one instead.
  */
-final class Problems {
-    private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
+final class ErrorResponses {
+    private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
 
-    /** Of those without a payload, which the router itself makes. */
-    private static final Map<Integer, String> DETAILS = Map.of(
+    /** For the router's own errors, which have no payload. */
+    private static final Map<Integer, String> DEFAULT_DETAILS = Map.of(
             400, "The request could not be read.",
             404, "No such route; see /api/openapi.json.",
             408, "The request did not arrive in time.",
@@ -30,49 +30,47 @@ final class Problems {
             500, "Internal error; see the node's log.",
             503, "Too many concurrent requests; retry later.");
 
-    /** After these the rest of the body may still be on its way: the connection cannot be used again. */
-    private static final Set<Integer> LAST = Set.of(408, 413);
+    /** The rest of the request body may still arrive after these errors, so the connection cannot be reused. */
+    private static final Set<Integer> CLOSING_STATUSES = Set.of(408, 413);
 
-    private Problems() {}
+    private ErrorResponses() {}
 
     static void mount(Router router) {
-        router.route().failureHandler(request -> tell(request, request.statusCode()));
-        // What the router finds wrong while it looks for a route comes to no failure handler.
-        router.errorHandler(400, request -> tell(request, 400));
-        router.errorHandler(404, request -> tell(request, 404));
+        router.route().failureHandler(request -> sendError(request, request.statusCode()));
+        // Errors during route matching do not reach a failure handler.
+        router.errorHandler(400, request -> sendError(request, 400));
+        router.errorHandler(404, request -> sendError(request, 404));
     }
 
-    private static void tell(RoutingContext request, int status) {
+    private static void sendError(RoutingContext request, int status) {
         HttpServerResponse response = request.response();
         if (response.closed() || response.ended()) {
-            return; // that a client has left in mid-request is no error of ours
+            return; // a client that disconnects during a request is not a server error
         }
         if (status == 500) {
             String path = PrintableText.excerpt(request.request().path());
             LOG.error("{} {} failed", request.request().method(), path, request.failure());
         }
-        if (LAST.contains(status)) {
+        if (CLOSING_STATUSES.contains(status)) {
             response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
-        String detail = request.failure() instanceof HttpException told && told.getPayload() != null
-                ? told.getPayload()
-                : DETAILS.getOrDefault(status, "");
+        String detail = request.failure() instanceof HttpException error && error.getPayload() != null
+                ? error.getPayload()
+                : DEFAULT_DETAILS.getOrDefault(status, "");
         send(request, status, new JsonObject().put("detail", detail));
     }
 
-    /** @param more what is to be told beside the status */
-    static void send(RoutingContext request, int status, JsonObject more) {
+    static void send(RoutingContext request, int status, JsonObject extraFields) {
         request.response().setStatusCode(status).putHeader(HttpHeaders.CONTENT_TYPE, "application/problem+json");
         request.end(new JsonObject()
                 .put("type", "about:blank")
                 .put("title", HttpResponseStatus.valueOf(status).reasonPhrase())
                 .put("status", status)
-                .mergeIn(more)
+                .mergeIn(extraFields)
                 .toBuffer());
     }
 
-    /** No lock store responds. */
-    static HttpException silent(Throwable failure) {
+    static HttpException storesUnavailable(Throwable failure) {
         return new HttpException(503, LockOperations.explain(failure));
     }
 }

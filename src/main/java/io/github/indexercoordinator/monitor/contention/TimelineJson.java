@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.monitor.contention;
 
-import io.github.indexercoordinator.monitor.contention.Story.Begin;
-import io.github.indexercoordinator.monitor.contention.Story.Skip;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import io.github.indexercoordinator.monitor.contention.Totals.Pair;
 import io.github.indexercoordinator.monitor.history.SkipCount;
 import io.vertx.core.json.JsonArray;
@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what one indexer's story shows, numbers and verdicts. */
-final class StoryJson {
+/** Writes the statistics and verdicts of one job's timeline. */
+final class TimelineJson {
     /** The ends of the histogram's parts; the last part has none. */
     private static final List<Duration> ENDS = List.of(
             Duration.ofSeconds(1),
@@ -33,25 +33,25 @@ final class StoryJson {
             Duration.ofHours(4));
 
     private final Evidence evidence;
-    private final Story story;
+    private final JobTimeline timeline;
     private final Totals totals;
 
-    StoryJson(Story story) {
-        this.story = story;
-        evidence = new Evidence(story);
-        totals = Totals.of(story);
+    TimelineJson(JobTimeline timeline) {
+        this.timeline = timeline;
+        evidence = new Evidence(timeline);
+        totals = Totals.of(timeline);
     }
 
     JsonObject write(int mostSkips) {
         return new JsonObject()
-                .put("indexer", story.indexer())
+                .put("indexer", timeline.indexer())
                 .put("tries", totals.tries())
                 .put("won", sum(totals.won()))
                 .put("skipped", totals.skipped())
                 .put("queued", sum(totals.queued()))
                 .put(
                         "wonAfterWaiting",
-                        story.begins().stream().filter(Begin::waited).count())
+                        timeline.begins().stream().filter(Begin::waited).count())
                 .put("share", share(totals.skipped(), totals.tries()))
                 .put("reasons", counts(totals.skippedBy(Pair::reason)))
                 .put("hosts", hosts())
@@ -61,7 +61,9 @@ final class StoryJson {
                 .put("runs", runs())
                 .put("intoRun", intoRun())
                 .put("verdicts", verdicts())
-                .put("lastSkips", story.newestSkips().stream().limit(mostSkips).collect(toJson()));
+                .put(
+                        "lastSkips",
+                        timeline.newestSkips().stream().limit(mostSkips).collect(toJson()));
     }
 
     /** What the dashboard begins with, before events tell it more. */
@@ -69,9 +71,9 @@ final class StoryJson {
         JsonArray skips = new JsonArray();
         hours().forEach(hour -> skips.add(hour.skipped()));
         return new JsonObject()
-                .put("events", new JsonArray(story.newestRuns()))
+                .put("events", new JsonArray(timeline.newestRuns()))
                 .put("skips", skips)
-                .put("lastSkip", story.newestSkips().stream().findFirst().orElse(null));
+                .put("lastSkip", timeline.newestSkips().stream().findFirst().orElse(null));
     }
 
     private JsonArray hosts() {
@@ -129,23 +131,23 @@ final class StoryJson {
         Map<Instant, Long> won = wonByHour();
         Map<Instant, Long> skipped = skippedByHour();
         return Stream.iterate(
-                        hourOf(story.since()),
-                        hour -> hour.isBefore(story.until()),
+                        hourOf(timeline.since()),
+                        hour -> hour.isBefore(timeline.until()),
                         hour -> hour.plus(Duration.ofHours(1)))
                 .map(hour -> new Hour(hour, won.getOrDefault(hour, 0L), skipped.getOrDefault(hour, 0L)))
                 .toList();
     }
 
     private Map<Instant, Long> wonByHour() {
-        return story.begins().stream()
+        return timeline.begins().stream()
                 .filter(begin -> begin.triggered() || begin.takeover())
                 .collect(Collectors.groupingBy(begin -> hourOf(begin.at()), Collectors.counting()));
     }
 
     private Map<Instant, Long> skippedByHour() {
-        Map<Instant, Long> told =
-                story.skips().stream().collect(Collectors.groupingBy(skip -> hourOf(skip.at()), Collectors.counting()));
-        Totals.counted(story)
+        Map<Instant, Long> told = timeline.skips().stream()
+                .collect(Collectors.groupingBy(skip -> hourOf(skip.at()), Collectors.counting()));
+        Totals.counted(timeline)
                 .collect(Collectors.groupingBy(SkipCount::hour, Collectors.summingLong(SkipCount::count)))
                 .forEach((hour, count) -> told.merge(hour, count, Math::max));
         return told;
@@ -156,10 +158,10 @@ final class StoryJson {
     }
 
     private JsonObject runs() {
-        Map<String, Long> outcomes = story.ends().stream()
+        Map<String, Long> outcomes = timeline.ends().stream()
                 .collect(Collectors.groupingBy(end -> end.outcome().label(), TreeMap::new, Collectors.counting()));
         return new JsonObject()
-                .put("count", story.ends().size())
+                .put("count", timeline.ends().size())
                 .put(
                         "typicalMs",
                         evidence.durations()
@@ -172,8 +174,8 @@ final class StoryJson {
                                 .orElse(null))
                 .put(
                         "takenOver",
-                        story.begins().stream().filter(Begin::takeover).count())
-                .put("lost", story.losses().size())
+                        timeline.begins().stream().filter(Begin::takeover).count())
+                .put("lost", timeline.losses().size())
                 .put("outcomes", counts(outcomes));
     }
 

@@ -11,15 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What has happened to one indexer, each list the oldest first. Immutable.
+ * One job's events between {@code since} and {@code until}, oldest first unless noted. Immutable.
  *
- * @param since the beginning of the time looked at
- * @param until its end
- * @param counted the hourly counters of its skips, which reach further back than the skips themselves
- * @param newestRuns the last events of its runs as they were told, the newest first
- * @param newestSkips the last skips, likewise
+ * @param counted the hourly skip counts, which are retained longer than the skip events
+ * @param newestRuns the latest run events as published, newest first
+ * @param newestSkips the latest skip events as published, newest first
  */
-public record Story(
+public record JobTimeline(
         String indexer,
         Instant since,
         Instant until,
@@ -31,7 +29,7 @@ public record Story(
         List<SkipCount> counted,
         List<JsonObject> newestRuns,
         List<JsonObject> newestSkips) {
-    public Story {
+    public JobTimeline {
         begins = List.copyOf(begins);
         ends = List.copyOf(ends);
         losses = List.copyOf(losses);
@@ -43,10 +41,10 @@ public record Story(
     }
 
     /**
-     * A run began.
+     * The start of a run.
      *
-     * @param previousNode whose unfinished run it repeats
-     * @param previousRun that run
+     * @param previousNode the node of {@code previousRun}
+     * @param previousRun the unfinished run that this one repeats
      */
     public record Begin(
             Instant at,
@@ -56,17 +54,17 @@ public record Story(
             Optional<String> triggerId,
             Optional<String> previousNode,
             Optional<String> previousRun) {
-        /** Whether a trigger that came at that moment led to it. */
+        /** Whether a trigger started it immediately. */
         boolean triggered() {
             return reason.equals("trigger");
         }
 
-        /** Whether the triggers that led to it had waited for their turn. */
+        /** Whether its triggers were queued first. */
         boolean waited() {
             return reason.equals("queued");
         }
 
-        /** Whether the node that ran it before was gone. */
+        /** Whether the previous run's node had died. */
         boolean takeover() {
             return reason.equals("takeover");
         }
@@ -75,7 +73,7 @@ public record Story(
     /** A run ended, and its lock was released. */
     public record End(Instant at, String runId, RunOutcome outcome, Duration duration) {
 
-        /** Whether it worked for as long as its work took, or as it was allowed to. */
+        /** Whether it ran to its end or to its timeout. */
         boolean completed() {
             return outcome.completed();
         }
@@ -84,15 +82,15 @@ public record Story(
     /** A run lost its lock. */
     public record Loss(Instant at, String node) {}
 
-    /** A trigger waits for its turn. */
+    /** A trigger was queued. */
     public record Wait(Instant at, String node) {}
 
     /**
-     * A trigger led to no run on a node.
+     * A node skipped a trigger.
      *
-     * @param holder the node that was in the way
-     * @param holdersRun the run that was in the way; of another program's lock the whole token
-     * @param intoRun how far that run was
+     * @param holder the node that held the lock
+     * @param holdersRun the holder's run id, or the whole owner token of an external lock
+     * @param intoRun how long that run had been running
      */
     public record Skip(
             Instant at,
@@ -102,22 +100,19 @@ public record Story(
             Optional<String> holdersRun,
             Optional<String> triggerId,
             Optional<Duration> intoRun) {
-        /** Whether the lock was somebody's. */
         boolean held() {
             return reason == SkipReason.HELD;
         }
 
-        /** Whether that somebody was another program. */
-        boolean byForeigner() {
+        boolean byExternalHolder() {
             return held() && holder.isEmpty() && holdersRun.isPresent() && !revoked();
         }
 
-        /** Whether somebody had taken the lock away. */
         boolean revoked() {
             return holdersRun.filter(OwnerToken.REVOKED::equals).isPresent();
         }
 
-        /** Whether the trigger came for a run that another had begun, or that had just been. */
+        /** Whether a run that was in progress or had just finished covered the trigger. */
         boolean covered() {
             return switch (reason) {
                 case HELD, DUPLICATE -> true;
@@ -125,7 +120,7 @@ public record Story(
             };
         }
 
-        /** Whether a trigger led to it: what is given up is told without one. */
+        /** Whether a trigger caused it. A run that is given up is reported without one. */
         boolean triggered() {
             return reason != SkipReason.GIVEN_UP;
         }

@@ -7,50 +7,42 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * What Redis has not taken, in the order in which it happened, at most 1,000 events: then the oldest goes for each that comes.
- * Safe for several threads.
- */
-final class UntakenEvents {
+/** Buffers the events that Redis has not accepted, in order. When full, it drops the oldest. Thread-safe. */
+final class UnpublishedEvents {
     private static final int CAPACITY = 1_000;
 
     private final TreeMap<Long, CoordinatorEvent> events = new TreeMap<>();
     private final Consumer<CoordinatorEvent> onOverflow;
-    private long last;
+    private long lastNumber;
     private long dropped;
 
-    /**
-     * An event and its place in the order.
-     *
-     * @param number larger for what happened later
-     */
+    /** @param number the sequence number, which is larger for later events */
     record Numbered(long number, CoordinatorEvent event) {}
 
     /** @param onOverflow receives each event that has to make room for a newer one */
-    UntakenEvents(Consumer<CoordinatorEvent> onOverflow) {
+    UnpublishedEvents(Consumer<CoordinatorEvent> onOverflow) {
         this.onOverflow = onOverflow;
     }
 
-    /** Gives an event its place, without keeping it. */
+    /** Assigns the next sequence number, without buffering the event. */
     synchronized Numbered number(CoordinatorEvent event) {
-        return new Numbered(++last, event);
+        return new Numbered(++lastNumber, event);
     }
 
-    /** Keeps an event at its place. */
-    synchronized void keep(Numbered untaken) {
-        events.put(untaken.number(), untaken.event());
+    synchronized void add(Numbered entry) {
+        events.put(entry.number(), entry.event());
         if (events.size() > CAPACITY) {
             onOverflow.accept(events.pollFirstEntry().getValue());
             dropped++;
         }
     }
 
-    /** Keeps an event behind others that wait; false, and nothing is kept, if none does. */
-    synchronized boolean keepBehindOthers(Numbered fresh) {
+    /** Buffers the event only if others are waiting, and returns whether it did. */
+    synchronized boolean addIfBacklogged(Numbered entry) {
         if (events.isEmpty()) {
             return false;
         }
-        keep(fresh);
+        add(entry);
         return true;
     }
 
@@ -60,8 +52,8 @@ final class UntakenEvents {
         return first == null ? Optional.empty() : Optional.of(new Numbered(first.getKey(), first.getValue()));
     }
 
-    synchronized void remove(Numbered told) {
-        events.remove(told.number());
+    synchronized void remove(Numbered entry) {
+        events.remove(entry.number());
     }
 
     /** Removes and returns all events, the oldest first. */
@@ -71,7 +63,7 @@ final class UntakenEvents {
         return all;
     }
 
-    /** How many had to go since this was asked last. */
+    /** The number of events dropped since the previous call. */
     synchronized long dropped() {
         long since = dropped;
         dropped = 0;

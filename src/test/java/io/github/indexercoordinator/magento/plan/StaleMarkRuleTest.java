@@ -9,7 +9,7 @@ import io.github.indexercoordinator.lock.RunInfo.Reason;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-final class LeftBehindTest {
+final class StaleMarkRuleTest {
     private static final IndexerState IN_THE_RUN = working("2026-11-30 10:00:05");
     private static final IndexerState LONG_BEFORE = working("2026-11-29 10:00:00");
     private static final IndexerState AFTER_THE_RUN = working("2026-11-30 10:00:20");
@@ -34,43 +34,43 @@ final class LeftBehindTest {
                 RunInfo.Failures.NONE);
     }
 
-    private static LeftBehind behind(RunOutcome outcome) {
-        return new LeftBehind(false, run(outcome, ""));
+    private static StaleMarkRule behind(RunOutcome outcome) {
+        return new StaleMarkRule(false, run(outcome, ""));
     }
 
     @Test
     void byTheRunThatIsRepeatedHoweverOld() {
         RunInfo unfinished = run(RunOutcome.INTERRUPTED, "");
-        assertTrue(new LeftBehind(true, unfinished).is(LONG_BEFORE));
+        assertTrue(new StaleMarkRule(true, unfinished).isStale(LONG_BEFORE));
     }
 
     @Test
     void byARunThatWeEndedOrThatDied() {
-        assertTrue(behind(RunOutcome.TIMED_OUT).is(IN_THE_RUN));
-        assertTrue(behind(RunOutcome.FAILED).is(IN_THE_RUN));
+        assertTrue(behind(RunOutcome.TIMED_OUT).isStale(IN_THE_RUN));
+        assertTrue(behind(RunOutcome.FAILED).isStale(IN_THE_RUN));
     }
 
     @Test
     void notByARunInWhoseTimeTheMarkWasNotSet() {
-        assertFalse(behind(RunOutcome.TIMED_OUT).is(LONG_BEFORE));
-        assertFalse(behind(RunOutcome.TIMED_OUT).is(AFTER_THE_RUN));
-        assertFalse(behind(RunOutcome.TIMED_OUT).is(working("")));
+        assertFalse(behind(RunOutcome.TIMED_OUT).isStale(LONG_BEFORE));
+        assertFalse(behind(RunOutcome.TIMED_OUT).isStale(AFTER_THE_RUN));
+        assertFalse(behind(RunOutcome.TIMED_OUT).isStale(working("")));
     }
 
     @Test
     void notByARunThatSucceededOrFoundTheMarkThere() {
-        assertFalse(behind(RunOutcome.SUCCEEDED).is(IN_THE_RUN));
-        assertFalse(new LeftBehind(false, run(RunOutcome.FAILED, "magento-locked")).is(IN_THE_RUN));
+        assertFalse(behind(RunOutcome.SUCCEEDED).isStale(IN_THE_RUN));
+        assertFalse(new StaleMarkRule(false, run(RunOutcome.FAILED, "magento-locked")).isStale(IN_THE_RUN));
     }
 
     @Test
     void neverByAgeAlone() {
-        assertFalse(new LeftBehind(false, RunInfo.NONE).is(LONG_BEFORE));
+        assertFalse(new StaleMarkRule(false, RunInfo.NONE).isStale(LONG_BEFORE));
     }
 
     @Test
     void noOtherState() {
         RunInfo unfinished = run(RunOutcome.INTERRUPTED, "");
-        assertFalse(new LeftBehind(true, unfinished).is(new IndexerState("valid", "2026-11-30 10:00:05")));
+        assertFalse(new StaleMarkRule(true, unfinished).isStale(new IndexerState("valid", "2026-11-30 10:00:05")));
     }
 }

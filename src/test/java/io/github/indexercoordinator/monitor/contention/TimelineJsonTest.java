@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class StoryJsonTest {
+class TimelineJsonTest {
     private final Sketch sketch = new Sketch();
 
     @Test
@@ -25,7 +25,7 @@ class StoryJsonTest {
         sketch.held(ofMinutes(91), "web2", "web1", ofMinutes(1));
         sketch.ended(ofMinutes(92), run, ofMinutes(2));
 
-        JsonObject json = json(sketch.story());
+        JsonObject json = json(sketch.timeline());
         assertEquals(3, json.getLong("tries"));
         assertEquals(0.667, json.getDouble("share"));
         assertEquals(new JsonObject().put("held", 2L), json.getJsonObject("reasons"));
@@ -55,7 +55,7 @@ class StoryJsonTest {
     void aRunForThoseWhoWaitedIsNoWinAtOnce() {
         sketch.waited(ofMinutes(1), "web1");
         sketch.begunForThoseWhoWaited(ofMinutes(2), "web2");
-        JsonObject json = json(sketch.story());
+        JsonObject json = json(sketch.timeline());
         assertEquals(0, json.getLong("won"));
         assertEquals(1, json.getLong("queued"));
         assertEquals(1, json.getLong("wonAfterWaiting"));
@@ -70,28 +70,28 @@ class StoryJsonTest {
             sketch.ended(at, sketch.won(at, "web1"), Duration.ofMillis(Long.MAX_VALUE));
             sketch.skipped(at, "web1", "held");
         }
-        assertEquals(0, json(sketch.story()).getLong("tries"));
+        assertEquals(0, json(sketch.timeline()).getLong("tries"));
     }
 
     @Test
     void aTakeoverIsWonByWhoTookOver() {
         sketch.takenOver(ofMinutes(1), "web1", "web2");
-        assertEquals(1, json(sketch.story()).getLong("won"));
+        assertEquals(1, json(sketch.timeline()).getLong("won"));
     }
 
     @Test
     void aRevokedLockIsNotForeign() {
         sketch.held(ofMinutes(61), "web1", Sketch.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
-        Story story = counted(
+        JobTimeline timeline = counted(
                 new SkipCount(Sketch.START.plus(Duration.ofHours(1)), "price", "web1", "held", Optional.empty(), 1));
-        JsonObject json = json(story);
+        JsonObject json = json(timeline);
         assertEquals(1, json.getLong("skipped"));
         assertEquals("revoked", json.getJsonArray("waits").getJsonObject(0).getString("holder"));
     }
 
     @Test
     void withoutEventsEverythingIsNothing() {
-        JsonObject json = json(sketch.story());
+        JsonObject json = json(sketch.timeline());
         assertEquals(0, json.getLong("tries"));
         assertNull(json.getValue("share"));
         assertNull(json.getValue("intervalMs"));
@@ -102,13 +102,13 @@ class StoryJsonTest {
     @Test
     void countersSpeakForSkipsThatTheHistoryHasDropped() {
         sketch.held(ofMinutes(61), "web2", "web1", ofSeconds(1));
-        Story story = counted(
+        JobTimeline timeline = counted(
                 new SkipCount(Sketch.START, "price", "web2", "held", Optional.of("web1"), 7),
                 new SkipCount(
                         Sketch.START.minus(Duration.ofHours(1)), "price", "web2", "held", Optional.of("web1"), 100),
                 new SkipCount(Sketch.START, "price", "web3", "held", Optional.empty(), 2));
 
-        JsonArray waits = json(story).getJsonArray("waits");
+        JsonArray waits = json(timeline).getJsonArray("waits");
         assertEquals(
                 new JsonObject()
                         .put("node", "web2")
@@ -117,8 +117,8 @@ class StoryJsonTest {
                         .put("count", 7L),
                 waits.getJsonObject(0));
         assertEquals("foreign", waits.getJsonObject(1).getString("holder"));
-        assertEquals(9, json(story).getLong("skipped"));
-        assertEquals(9, json(story).getJsonArray("perHour").getJsonObject(0).getLong("skipped"));
+        assertEquals(9, json(timeline).getLong("skipped"));
+        assertEquals(9, json(timeline).getJsonArray("perHour").getJsonObject(0).getLong("skipped"));
     }
 
     @Test
@@ -127,7 +127,7 @@ class StoryJsonTest {
             sketch.won(ofMinutes(600 - i), "web1");
         }
         sketch.held(ofMinutes(90), "web2", "web1", ofMillis(4));
-        JsonObject past = new StoryJson(sketch.story()).past();
+        JsonObject past = new TimelineJson(sketch.timeline()).past();
         assertEquals(40, past.getJsonArray("events").size());
         assertEquals(
                 "run0000000000000", past.getJsonArray("events").getJsonObject(0).getString("runId"));
@@ -135,9 +135,9 @@ class StoryJsonTest {
         assertEquals("web2", past.getJsonObject("lastSkip").getString("node"));
     }
 
-    private Story counted(SkipCount... counters) {
-        Story told = sketch.story();
-        return new Story(
+    private JobTimeline counted(SkipCount... counters) {
+        JobTimeline told = sketch.timeline();
+        return new JobTimeline(
                 told.indexer(),
                 told.since(),
                 told.until(),
@@ -151,7 +151,7 @@ class StoryJsonTest {
                 told.newestSkips());
     }
 
-    private static JsonObject json(Story story) {
-        return new StoryJson(story).write(10);
+    private static JsonObject json(JobTimeline timeline) {
+        return new TimelineJson(timeline).write(10);
     }
 }

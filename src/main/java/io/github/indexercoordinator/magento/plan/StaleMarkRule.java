@@ -6,17 +6,17 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether a mark {@code working} was left behind by an earlier run of ours, all of which is gone, for we hold its lock. Never by
- * the mark's age: somebody who takes no lock of ours may be at work for hours.
+ * Decides whether a {@code working} mark is left over from an earlier run, whose processes have exited because the
+ * current run holds its lock. The mark's age is no evidence: a process that takes no lock may work for hours.
  *
- * @param repeats whether ours repeats that run, which was killed, or ended, in the midst of its work
- * @param before the run before ours
+ * @param repeats whether the current run repeats one that was killed or interrupted
+ * @param before the previous run
  */
-public record LeftBehind(boolean repeats, RunInfo before) {
-    /** How far the clocks of a store and of the host that set the mark may differ, with the mark's whole seconds. */
+public record StaleMarkRule(boolean repeats, RunInfo before) {
+    /** Allows for clock skew between the store and the host that set the mark, and for the mark's whole seconds. */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
-    public boolean is(IndexerState state) {
+    public boolean isStale(IndexerState state) {
         return state.working() && (repeats || mayHaveLeft(state));
     }
 
@@ -25,10 +25,10 @@ public record LeftBehind(boolean repeats, RunInfo before) {
         return before.startedAtMillis() > 0
                 && !before.outcome().succeeded()
                 && !Verdict.MAGENTO_LOCKED.detail().equals(Optional.of(before.detail()))
-                && state.changedAt().filter(this::setIn).isPresent();
+                && state.changedAt().filter(this::isDuringPreviousRun).isPresent();
     }
 
-    private boolean setIn(Instant at) {
+    private boolean isDuringPreviousRun(Instant at) {
         Instant earliest = Instant.ofEpochMilli(before.startedAtMillis()).minus(MARGIN);
         boolean ended = before.endedAtMillis() > 0;
         return !at.isBefore(earliest)

@@ -1,0 +1,44 @@
+package io.github.indexercoordinator.node.http;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares an expensive result between requests. It is cached long enough that computing it takes at most a twentieth of
+ * the time, regardless of the request rate. Used on the HTTP verticle's context only.
+ */
+final class ResponseCache<T> {
+    private static final int TTL_PER_LOAD_TIME = 20;
+    private static final int MAX_ENTRIES = 3;
+
+    private final Vertx vertx;
+    private final Map<String, Future<T>> entries = new HashMap<>();
+
+    ResponseCache(Vertx vertx) {
+        this.vertx = vertx;
+    }
+
+    /** Returns the cached or pending result for this key, or loads a new one. */
+    Future<T> get(String key, Supplier<Future<T>> loader) {
+        @Nullable Future<T> cached = entries.get(key);
+        if (cached != null) {
+            return cached;
+        }
+        return entries.size() < MAX_ENTRIES ? load(key, loader) : loader.get();
+    }
+
+    private Future<T> load(String key, Supplier<Future<T>> loader) {
+        long begun = System.nanoTime();
+        Future<T> result = loader.get();
+        entries.put(key, result);
+        return result.onComplete(made -> {
+            long ttlMillis = Duration.ofNanos(System.nanoTime() - begun).toMillis() * TTL_PER_LOAD_TIME;
+            vertx.setTimer(Math.max(1, ttlMillis), over -> entries.remove(key));
+        });
+    }
+}
