@@ -18,6 +18,7 @@ import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.LockTerms;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -249,6 +251,9 @@ public final class Exec {
         private Duration worked = Duration.ZERO;
         private boolean leaseLost;
 
+        /** Set once the result is decided, so that a repeated release reports no different one. */
+        private @Nullable Supplier<Future<Boolean>> storeResult;
+
         Execution(Grant grant) {
             run = grant.run();
             work = new LeasedWork(
@@ -311,7 +316,9 @@ public final class Exec {
         }
 
         Future<?> releaseFailed() {
-            return release(endedAs(RunOutcome.FAILED));
+            return storeResult != null
+                    ? storeResult.get()
+                    : release(endedAs(leaseLost ? RunOutcome.LOCK_LOST : RunOutcome.FAILED));
         }
 
         private LastRun endedAs(RunOutcome outcome) {
@@ -323,14 +330,17 @@ public final class Exec {
                 RunOutcome outcome = ended.info().outcome();
                 CoordinatorEvent event = events.released(
                         ended, work.stores(), outcome, exit, worked, worked, Optional.empty(), work.killedChildren());
+                boolean ranSlot = slotRun && !ended.info().neverStarted();
+                UnaryOperator<Ledger> change = ranSlot
+                        ? Settlement.ofSlotRun(ended, outcome, order.target().dependents())
+                                .change()
+                        : ledger -> ledger.ended(ended, /* completed= */ false);
+                storeResult = () -> work.release(ended, change, events.announcement(ended, event));
                 workload.happened(event);
-                if (!slotRun || ended.info().neverStarted()) {
-                    return work.release(ended, ledger -> ledger.ended(ended, false), events.announcement(ended, event));
+                if (ranSlot) {
+                    workload.slotRunEnded(outcome.succeeded());
                 }
-                workload.slotRunEnded(outcome.succeeded());
-                Settlement settlement =
-                        Settlement.ofSlotRun(ended, outcome, order.target().dependents());
-                return work.release(ended, settlement.change(), events.announcement(ended, event));
+                return storeResult.get();
             });
         }
 

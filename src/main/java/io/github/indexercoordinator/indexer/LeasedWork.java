@@ -170,8 +170,15 @@ final class LeasedWork implements Lease.Listener {
         GuardedProcess target = process;
         if (target != null) {
             mayHaveLeftStatements = true;
-            host.onContext(connections.recordBeforeInterrupt(target, patience))
-                    .onComplete(noted -> action.accept(target));
+            Future.succeededFuture()
+                    .compose(now -> host.onContext(connections.recordBeforeInterrupt(target, patience)))
+                    .andThen(recorded -> action.accept(target))
+                    .onFailure(cause -> {
+                        describe(LOG.atError())
+                                .setCause(cause)
+                                .log("cannot stop the command; its guard will when the lease ends");
+                        lease.stop();
+                    });
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * The triggers of one job that this node has received and not yet answered, oldest first. Each gets exactly one reply,
@@ -48,7 +49,13 @@ final class PendingTriggers {
         Duration now = resources.clock().now();
         Duration receivedAt = now.plus(BootClock.STEP).minus(mergeWindow(trigger, job));
         TriggerRequest request = new TriggerRequest(trigger.id(), trigger.source(), receivedAt, trigger.followUp());
-        pending.add(new Pending(trigger, request, now, reply));
+        pending.add(new Pending(trigger, request, now, decision -> {
+            try {
+                reply.accept(decision);
+            } catch (RuntimeException e) { // The other triggers still get their replies.
+                LoggerFactory.getLogger(PendingTriggers.class).error("cannot reply to a trigger of {}", job.id(), e);
+            }
+        }));
     }
 
     /** A trigger without an id is backdated, so that its copies from several nodes or crontabs cause one run. */

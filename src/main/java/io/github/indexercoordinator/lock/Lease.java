@@ -364,7 +364,7 @@ public final class Lease {
 
     /**
      * Records the end of the run and releases the locks. Call it only after all of the run's processes have exited. It
-     * completes when enough stores have applied the write, or one TTL after the lease has ended, and never fails. A
+     * completes when enough stores have applied the write, or one TTL after the lease has ended. A
      * store that is down receives the write later.
      *
      * @param end applies the run's end to a ledger
@@ -477,9 +477,11 @@ public final class Lease {
                     && memory.ledger().fence() > grant.run().fence()) {
                 return;
             }
-            timers.after(RETRY_DELAY, () -> {
-                var unused = writeTo(part, event);
-            });
+            timers.after(
+                    RETRY_DELAY,
+                    () -> Future.succeededFuture()
+                            .compose(now -> writeTo(part, event))
+                            .onFailure(written::tryFail));
         }
     }
 }

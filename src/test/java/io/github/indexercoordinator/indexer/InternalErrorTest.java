@@ -68,7 +68,7 @@ final class InternalErrorTest {
         "LockStore.read, succeeded",
         "LockStore.write, succeeded",
         "lock-won, failed",
-        "reply, failed",
+        "reply, succeeded",
         "RunPlans.of, failed",
         "RunPlan.begin, failed",
         "RunPlan.ended, failed",
@@ -163,6 +163,45 @@ final class InternalErrorTest {
         assertThat(store.owner("price")).isEqualTo(token);
         time.advance(Duration.ofSeconds(2));
         assertThat(store.owner("price")).isEmpty();
+    }
+
+    @Test
+    void errorInARepeatedReleaseFreesTheWorker() {
+        JobWorker worker = trigger("");
+        store.silent = true;
+        time.advance(WORK.plusSeconds(1));
+
+        faultyStep = "LockStore.write";
+        store.silent = false;
+        time.advance(WORK);
+
+        assertThat(store.owner("price")).isEmpty();
+        assertIsFree(worker);
+    }
+
+    @Test
+    void commandThatCannotBeStoppedIsLeftToItsGuard() throws Exception {
+        launcher.working(command -> {});
+
+        trigger("GuardedProcess.stop").interrupt();
+        time.advance(TTL.minusSeconds(1));
+
+        assertThat(launcher.next().terms())
+                .as("the guard's deadline is not extended")
+                .hasSize(1);
+        assertThat(store.owner("price")).isNotEmpty();
+    }
+
+    @Test
+    void execStoresTheResultThatItHasReported() {
+        Future<Exec.Result> result = exec("", Optional.empty());
+        time.advance(WORK.minusSeconds(1));
+
+        faultyStep = "LockStore.write";
+        time.advance(WORK);
+
+        assertThat(result.cause()).hasMessage("LockStore.write");
+        assertThat(outcome()).isEqualTo("succeeded");
     }
 
     private void assertIsFree(JobWorker worker) {

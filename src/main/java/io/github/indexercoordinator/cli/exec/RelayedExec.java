@@ -33,7 +33,7 @@ record RelayedExec(BootClock clock, CommandLoop loop) {
                 String said = line;
                 loop.hop(() -> guard.onLine(said));
             }
-        } catch (IOException onDisconnect) {
+        } catch (IOException closed) {
             // As if it had ended.
         }
         loop.hop(guard::onDisconnect);

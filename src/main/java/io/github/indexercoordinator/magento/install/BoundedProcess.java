@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.host.CallerLocale;
 import io.github.indexercoordinator.config.host.NodeVariables;
-import io.github.indexercoordinator.config.host.UntrustedFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,7 +75,7 @@ public final class BoundedProcess {
         // A child may have kept the pipe; what it prints later is not awaited.
         byte[] bytes =
                 printed.completeOnTimeout(new byte[0], 1, TimeUnit.SECONDS).join();
-        if (bytes.length == 0 || bytes.length > UntrustedFile.MAX_BYTES) {
+        if (bytes.length == 0 || bytes.length > Limits.FILE_BYTES) {
             throw new IOException(name + (bytes.length == 0 ? " printed nothing" : " printed more than 4 MiB"));
         }
         return new String(bytes, StandardCharsets.UTF_8);
@@ -83,7 +83,7 @@ public final class BoundedProcess {
 
     private static byte[] read(InputStream in) {
         try {
-            byte[] bytes = in.readNBytes(UntrustedFile.MAX_BYTES + 1);
+            byte[] bytes = in.readNBytes(Limits.FILE_BYTES + 1);
             in.transferTo(OutputStream.nullOutputStream()); // it would wait for us, and not end
             return bytes;
         } catch (IOException killed) {

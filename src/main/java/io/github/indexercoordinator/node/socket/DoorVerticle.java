@@ -256,8 +256,9 @@ public final class DoorVerticle extends VerticleBase {
         ParsedTriggers triggers = parser.parse(
                 new JsonObject().put("indexer", new JsonArray(jobs)).put("id", id), SOURCE);
         Promise<List<JsonObject>> here = Promise.promise();
-        triggerContext.runOnContext(there -> intake.submit(triggers, SOURCE)
-                .onSuccess(decisions -> context.runOnContext(now -> here.complete(decisions))));
+        triggerContext.runOnContext(there -> Future.succeededFuture()
+                .compose(now -> intake.submit(triggers, SOURCE))
+                .onComplete(decisions -> context.runOnContext(now -> here.handle(decisions))));
         return here.future();
     }
 

@@ -29,15 +29,15 @@ final class OrphanedLocks {
     private final Set<Orphan> orphans = new HashSet<>();
 
     private static final class Orphan {
-        private final ClientLock hold;
+        private final ClientLock lock;
         private final ClientIdentity client;
         /** Without a sign of life, the locks are kept until then. Never before the time promised to the client. */
         private Duration keepUntil;
         /** Until the client is seen alive, a free lifeline may only mean that the client never locked it. */
         private boolean seenAlive;
 
-        Orphan(ClientLock hold, ClientLockFiles.Entry entry) {
-            this.hold = hold;
+        Orphan(ClientLock lock, ClientLockFiles.Entry entry) {
+            this.lock = lock;
             client = entry.client();
             keepUntil = entry.until();
             seenAlive = client.visible();
@@ -79,7 +79,7 @@ final class OrphanedLocks {
                 .filter(orphan -> orphan.client.sameClient(client))
                 .findFirst();
         found.ifPresent(orphans::remove);
-        return found.map(orphan -> orphan.hold);
+        return found.map(orphan -> orphan.lock);
     }
 
     private void check(Orphan orphan) {
@@ -91,17 +91,17 @@ final class OrphanedLocks {
     }
 
     private void checked(Orphan orphan, Liveness liveness) {
-        if (orphan.hold.over() || (liveness == Liveness.GONE && orphan.seenAlive)) {
+        if (orphan.lock.over() || (liveness == Liveness.GONE && orphan.seenAlive)) {
             release(orphan);
             return;
         }
         if (liveness == Liveness.ALIVE) {
             orphan.seenAlive = true;
-            orphan.keepUntil = Collections.max(List.of(orphan.keepUntil, orphan.hold.until()));
+            orphan.keepUntil = Collections.max(List.of(orphan.keepUntil, orphan.lock.until()));
         } else if (clock.now().compareTo(orphan.keepUntil) > 0) {
             LOG.warn(
                     "releasing {}: the client has not reconnected since the node restarted, and {}",
-                    orphan.hold.names(),
+                    orphan.lock.names(),
                     liveness == Liveness.GONE
                             ? "does not hold its lifeline"
                             : "its lifeline cannot be checked (is flock installed?)");
@@ -123,6 +123,6 @@ final class OrphanedLocks {
 
     private void release(Orphan orphan) {
         orphans.remove(orphan);
-        orphan.hold.releaseWithoutResult().onSuccess(free -> lifelines.remove(orphan.client.lifeline()));
+        orphan.lock.releaseWithoutResult().onSuccess(free -> lifelines.remove(orphan.client.lifeline()));
     }
 }

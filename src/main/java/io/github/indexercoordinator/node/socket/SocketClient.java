@@ -78,7 +78,7 @@ final class SocketClient {
     }
 
     void disconnect() {
-        socket.close().onFailure(disconnected -> {});
+        socket.close().onFailure(closed -> {});
     }
 
     /** Releases the client's locks. Those of a running command are left to expire. */
@@ -111,7 +111,7 @@ final class SocketClient {
                 .otherwise(failure -> "error " + PrintableText.escaped(String.valueOf(failure.getMessage())))
                 .onSuccess(answer -> {
                     pendingRequests--;
-                    socket.write(answer + "\n").onFailure(disconnected -> {});
+                    socket.write(answer + "\n").onFailure(closed -> {});
                 });
     }
 
@@ -213,7 +213,7 @@ final class SocketClient {
     }
 
     private void send(String line) {
-        socket.write(line + "\n").onFailure(disconnected -> {});
+        socket.write(line + "\n").onFailure(closed -> {});
     }
 
     /** One try of {@code exec --slot}. The client repeats the same line for as long as it waits. */

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.github.indexercoordinator.config.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,10 +17,10 @@ class UntrustedFileTest {
     @Test
     void itIsReadUpToALimit() throws IOException {
         Path file = folder.resolve("env.php");
-        Files.write(file, new byte[UntrustedFile.MAX_BYTES]);
-        assertEquals(UntrustedFile.MAX_BYTES, UntrustedFile.read(file).length());
+        Files.write(file, new byte[Limits.FILE_BYTES]);
+        assertEquals(Limits.FILE_BYTES, UntrustedFile.read(file).length());
 
-        Files.write(file, new byte[UntrustedFile.MAX_BYTES + 1]);
+        Files.write(file, new byte[Limits.FILE_BYTES + 1]);
         assertThrows(IOException.class, () -> UntrustedFile.read(file));
     }
 

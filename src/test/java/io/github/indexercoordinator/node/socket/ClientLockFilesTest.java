@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class HoldFilesTest {
+final class ClientLockFilesTest {
     private static final String RUN = "0123456789abcdef";
     private static final String UNVERSIONED = """
             {"names":["report"],"token":"web1:7:%s","until":9000,"pid":42,"connection":"1","start":5}
