@@ -196,6 +196,12 @@ defaults:
   command: [bin/magento, "indexer:reindex", "{indexer}"]
   directory: /var/www/html
   env: {}
+  # Files with NAME=value lines, relative to the directory. They are read before each run.
+  #envFile: []
+  # With bash, a shell line fails if any of its steps fails. With sh, only the last step counts.
+  #shell: sh
+  #enabled: true
+  #description: ""
   timeout: 12h
   # Report a run as hung after this time. auto: twice the longest recent success, at least 15m. 0s: never.
   hungAfter: auto
@@ -206,7 +212,7 @@ defaults:
   whenBusy: skip
   # repeat or fail. Use fail for jobs that are not safe to rerun, such as sending mail.
   onInterrupt: repeat
-  # A cron expression in quotes, such as "*/10 * * * *" or "@daily".
+  # A cron expression in quotes, such as "*/10 * * * *" or "@daily", or a list of them.
   schedule: ""
   scheduleZone: UTC
   catchUp: 0s
@@ -244,6 +250,10 @@ jobs:
   #  command: [bin/magento, "indexer:reindex", "{indexer}"] # [] if exec or a Java handler does the work
   #  directory: /var/www/html
   #  env: { MAGE_INDEXER_THREADS_COUNT: "4" }
+  #  envFile: .env
+  #  shell: sh
+  #  enabled: true
+  #  description: Rebuilds the index of our own module
   #  timeout: 2h
   #  hungAfter: 1h
   #  successCodes: [0, 24]

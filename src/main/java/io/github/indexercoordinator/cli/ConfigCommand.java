@@ -4,9 +4,10 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationYaml;
 import io.github.indexercoordinator.config.DefaultDirectory;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.config.Redactor;
-import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.node.doctor.PermissionChecks;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
 import java.time.Instant;
@@ -44,7 +45,7 @@ final class ConfigCommand extends Subcommand {
                 .forEach(finding -> note("warning: " + finding.line()));
         configuration
                 .indexers()
-                .forEach((id, job) -> job.schedule().ifPresent(schedule -> printUpcoming(id, schedule, now)));
+                .forEach((id, job) -> Timetable.of(job).ifPresent(schedule -> printUpcoming(job, schedule, now)));
     }
 
     @Command(name = "show", description = "Prints the effective configuration as YAML, with secrets masked.")
@@ -63,12 +64,13 @@ final class ConfigCommand extends Subcommand {
         return configuration;
     }
 
-    private void printUpcoming(String job, Schedule schedule, Instant now) {
+    private void printUpcoming(IndexerSettings job, Timetable schedule, Instant now) {
         DateTimeFormatter format = DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH)
                 .withZone(schedule.zone());
-        say(job + ": " + schedule.expression() + " (" + schedule.zone() + ")");
+        boolean enabled = job.policy().enabled();
+        say(job.id() + ": " + schedule.expression() + " (" + schedule.zone() + ")" + (enabled ? "" : ", disabled"));
         Stream.iterate(schedule.next(now), schedule::next)
-                .limit(UPCOMING_RUNS)
+                .limit(enabled ? UPCOMING_RUNS : 0)
                 .forEach(slot -> say("  " + format.format(slot)));
     }
 }

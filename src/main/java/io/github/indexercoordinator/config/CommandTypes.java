@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.Shell;
 import io.github.indexercoordinator.config.command.ShellLine;
 import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.UnfitException;
@@ -30,7 +31,7 @@ final class CommandTypes {
     private static List<String> jobCommand(Given given) throws UnfitException {
         if (given instanceof Given.Scalar line && ShellLine.isShellLine(line.text())) {
             Types.refuseNul(line.text());
-            return List.of("/bin/sh", "-c", line.text());
+            return Shell.SH.command(line.text());
         }
         if (given instanceof Given.Scalar blank && blank.text().isBlank()) {
             throw new UnfitException("is empty; write a shell line, or [] for a job that only exec runs");

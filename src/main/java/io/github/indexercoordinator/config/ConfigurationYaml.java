@@ -60,7 +60,8 @@ public final class ConfigurationYaml {
 
     private Object value(String name, EffectiveSettings.Setting setting) {
         Object value = setting.value();
-        if (value instanceof List<?> list) {
+        boolean isSchedule = name.equals(Schema.SCHEDULE.name()) || name.equals(Schema.EXPECT_SCHEDULE.name());
+        if (value instanceof List<?> list && (!isSchedule || list.size() > 1)) {
             return name.equals(Schema.COMMAND.name())
                     ? command(list)
                     : list.stream().map(this::item).toList();

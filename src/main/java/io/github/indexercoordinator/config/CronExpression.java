@@ -1,15 +1,19 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -37,18 +41,29 @@ public final class CronExpression {
         this.alternatives = List.copyOf(alternatives);
     }
 
-    /** An expression as written; none where the text is empty. */
-    static ValueType<Optional<CronExpression>> type() {
-        ValueType<String> text = Types.text();
+    /** One expression, a list, or the empty text for none. A list of one is shown, and so hashed, like its only item. */
+    static ValueType<List<CronExpression>> type() {
         return new ValueType<>(
-                text.form(),
-                given -> read(text.read(given)),
-                expression -> '"' + expression.map(CronExpression::toString).orElse("") + '"');
+                ValueType.Form.SCALAR,
+                CronExpression::read,
+                all -> all.stream().map(CronExpression::toString).collect(Collectors.joining("\", \"", "\"", "\"")));
     }
 
-    private static Optional<CronExpression> read(String written) throws UnfitException {
-        String text = BLANKS.matcher(written).replaceAll(" ").strip();
-        return text.isEmpty() ? Optional.empty() : Optional.of(parse(text));
+    private static List<CronExpression> read(Given given) throws UnfitException {
+        Set<CronExpression> all = new LinkedHashSet<>();
+        for (String written : Types.listOf(Types.text()).read(Types.asList(given))) {
+            String text = BLANKS.matcher(written).replaceAll(" ").strip();
+            if (given instanceof Given.Items
+                    && !text.startsWith("@")
+                    && text.split(" ", -1).length < CronField.values().length) {
+                throw new UnfitException(
+                        "each item needs five fields, and quotes if it contains a comma, as in [\"0,30 6 * * *\", \"@daily\"]");
+            }
+            if (!text.isEmpty()) {
+                all.add(parse(text));
+            }
+        }
+        return List.copyOf(all);
     }
 
     /** Beyond cron's syntax, version 0.1.0 accepted alternatives of whole expressions (||) and of fields (|). */

@@ -22,7 +22,7 @@ record ExpectationWarnings(Values values) {
                 && job.policy().expectSchedule().isPresent()) {
             values.warn(Schema.EXPECT_EVERY.of(id), "has no effect together with expectSchedule; remove one of them");
         }
-        job.schedule().ifPresent(own -> {
+        Timetable.of(job).ifPresent(own -> {
             job.policy()
                     .expectEvery()
                     .flatMap(every -> gapLongerThan(every, own))
@@ -31,8 +31,7 @@ record ExpectationWarnings(Values values) {
                                     values.origin(id, Schema.EXPECT_EVERY),
                                     "is shorter than a gap of " + Durations.show(gap) + " in the schedule of " + id
                                             + ", which will be overdue unless something else triggers it; remove expectEvery to monitor the schedule"));
-            job.policy()
-                    .expectSchedule()
+            Timetable.expectedOf(job)
                     .filter(expected -> !covers(own, expected))
                     .ifPresent(expected -> values.warn(
                             values.origin(id, Schema.EXPECT_SCHEDULE),
@@ -42,19 +41,22 @@ record ExpectationWarnings(Values values) {
     }
 
     /** Measured in local time, because the overdue rule allows for daylight saving changes. */
-    private static Optional<Duration> gapLongerThan(Duration limit, Schedule schedule) {
+    private static Optional<Duration> gapLongerThan(Duration limit, Timetable schedule) {
         return slots(schedule)
                 .map(slot -> slot.atZone(schedule.zone()).toLocalDateTime())
-                .map(slot -> Duration.ofMinutes(slot.until(schedule.expression().next(slot), ChronoUnit.MINUTES)))
+                .map(slot -> Duration.ofMinutes(schedule.schedules().stream()
+                        .mapToLong(each -> slot.until(each.expression().next(slot), ChronoUnit.MINUTES))
+                        .min()
+                        .orElseThrow()))
                 .filter(gap -> gap.compareTo(limit) > 0)
                 .findFirst();
     }
 
-    private static boolean covers(Schedule own, Schedule expected) {
+    private static boolean covers(Timetable own, Timetable expected) {
         return slots(expected).allMatch(slot -> own.next(slot.minusSeconds(1)).equals(slot));
     }
 
-    private static Stream<Instant> slots(Schedule schedule) {
+    private static Stream<Instant> slots(Timetable schedule) {
         Instant first = schedule.next(START);
         return Stream.iterate(first, slot -> slot.isBefore(first.plus(SPAN)), schedule::next)
                 .limit(MAX_SLOTS);

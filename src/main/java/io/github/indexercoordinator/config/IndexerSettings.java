@@ -179,6 +179,12 @@ public record IndexerSettings(
                 || !policy.after().isEmpty();
     }
 
+    /** {@return all items of {@code schedule}, of which {@link #schedule} is the first} */
+    public List<Schedule> schedules() {
+        return Stream.concat(schedule.stream(), policy.laterSchedules().stream())
+                .toList();
+    }
+
     /** {@return whether the job updates the views of Magento's indexers} */
     public boolean updatesViews() {
         return command.contains(UPDATE_VIEWS);

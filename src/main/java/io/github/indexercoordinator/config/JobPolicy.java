@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Where a job runs, what follows its runs, and how it is monitored.
@@ -19,6 +20,11 @@ import java.util.Optional;
  * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
  * @param expectSchedule when something else triggers the job; it replaces {@code expectEvery}
  * @param successCodes the exit codes that count as success
+ * @param laterSchedules the items of a {@code schedule} list after the first; see {@link IndexerSettings#schedules}
+ * @param laterExpectedSchedules the same for {@code expectSchedule}; see {@link #expectSchedules}
+ * @param enabled false if nodes start no run of the job
+ * @param description one line of plain text for operators; may be empty
+ * @param envFiles the files with further variables, relative to the job's directory
  */
 public record JobPolicy(
         Duration waitForChildren,
@@ -31,7 +37,12 @@ public record JobPolicy(
         Secret ping,
         Optional<Duration> hungAfter,
         Optional<Schedule> expectSchedule,
-        List<Integer> successCodes) {
+        List<Integer> successCodes,
+        List<Schedule> laterSchedules,
+        List<Schedule> laterExpectedSchedules,
+        boolean enabled,
+        String description,
+        List<String> envFiles) {
     /** The policy of a job that sets none of these keys. */
     public static final JobPolicy DEFAULT = new JobPolicy(
             Duration.ofSeconds(5),
@@ -78,5 +89,58 @@ public record JobPolicy(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(0));
+    }
+
+    /**
+     * The policy of an enabled job without schedule lists, a description or env files.
+     *
+     * @param waitForChildren how long child processes may continue under the lock after the main process exits by itself
+     * @param onInterrupt whether an interrupted run is repeated
+     * @param retries the delay before each further attempt after a failure
+     * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
+     * @param after the jobs whose success triggers this job, and {@code index:NAME} for each Magento index whose change
+     *     does; all exist, and they form no cycle
+     * @param nodes the nodes that may run the job
+     * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
+     * @param ping the URL of an external monitor, or {@link Secret#NONE}
+     * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
+     * @param expectSchedule when something else triggers the job; it replaces {@code expectEvery}
+     * @param successCodes the exit codes that count as success
+     */
+    public JobPolicy(
+            Duration waitForChildren,
+            OnInterrupt onInterrupt,
+            List<Duration> retries,
+            Duration catchUp,
+            List<String> after,
+            NodeSelector nodes,
+            Optional<Duration> expectEvery,
+            Secret ping,
+            Optional<Duration> hungAfter,
+            Optional<Schedule> expectSchedule,
+            List<Integer> successCodes) {
+        this(
+                waitForChildren,
+                onInterrupt,
+                retries,
+                catchUp,
+                after,
+                nodes,
+                expectEvery,
+                ping,
+                hungAfter,
+                expectSchedule,
+                successCodes,
+                List.of(),
+                List.of(),
+                /* enabled= */ true,
+                "",
+                List.of());
+    }
+
+    /** {@return all items of {@code expectSchedule}, of which {@link #expectSchedule} is the first} */
+    public List<Schedule> expectSchedules() {
+        return Stream.concat(expectSchedule.stream(), laterExpectedSchedules.stream())
+                .toList();
     }
 }

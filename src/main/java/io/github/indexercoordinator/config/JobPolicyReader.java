@@ -12,10 +12,9 @@ record JobPolicyReader(Values values) {
         List<String> defaultAfter = values.inherited(Schema.AFTER);
         List<String> inheritedAfter = defaultAfter.contains(id) ? List.of() : defaultAfter;
         // A job's own expectation replaces an inherited one of the other kind.
-        Optional<CronExpression> inheritedSlots =
-                values.inherited(Schema.EXPECT_SCHEDULE).filter(slots -> !values.has(Schema.EXPECT_EVERY.of(id)));
-        Optional<Schedule> slots =
-                values.of(id, Schema.EXPECT_SCHEDULE, inheritedSlots).map(cron -> new Schedule(cron, zone));
+        List<CronExpression> inheritedSlots =
+                values.has(Schema.EXPECT_EVERY.of(id)) ? List.of() : values.inherited(Schema.EXPECT_SCHEDULE);
+        List<CronExpression> slots = values.of(id, Schema.EXPECT_SCHEDULE, inheritedSlots);
         return new JobPolicy(
                 values.of(id, Schema.WAIT_FOR_CHILDREN),
                 values.of(id, Schema.ON_INTERRUPT),
@@ -26,8 +25,22 @@ record JobPolicyReader(Values values) {
                 unlessZero(values.of(id, Schema.EXPECT_EVERY)).filter(every -> slots.isEmpty()),
                 new Secret(values.of(id, Schema.PING).replace("{indexer}", id)),
                 values.of(id, Schema.HUNG_AFTER),
-                slots,
-                values.of(id, Schema.SUCCESS_CODES));
+                slots.stream().findFirst().map(cron -> new Schedule(cron, zone)),
+                values.of(id, Schema.SUCCESS_CODES),
+                afterFirst(values.of(id, Schema.SCHEDULE), zone),
+                afterFirst(slots, zone),
+                values.of(id, Schema.ENABLED),
+                values.of(id, Schema.DESCRIPTION)
+                        .replaceAll("[\\s\\p{Cc}\\p{Zl}\\p{Zp}]+", " ")
+                        .strip(),
+                values.of(id, Schema.ENV_FILE));
+    }
+
+    private static List<Schedule> afterFirst(List<CronExpression> expressions, ZoneId zone) {
+        return expressions.stream()
+                .skip(1)
+                .map(cron -> new Schedule(cron, zone))
+                .toList();
     }
 
     private static Optional<Duration> unlessZero(Duration duration) {

@@ -10,8 +10,8 @@ record JobWarnings(Values values, Substitution substitution, String node) {
             "INDEXER_\\w+|BASH\\w*|PWD|OLDPWD|RANDOM|SECONDS|LINENO|PPID|E?UID|REPLY|OPTARG|PIPESTATUS|IFS");
 
     void check(IndexerSettings job) {
-        job.schedule()
-                .ifPresent(schedule -> schedule.differencesFromCron()
+        job.schedules()
+                .forEach(schedule -> schedule.differencesFromCron()
                         .forEach(difference -> values.warn(
                                 values.origin(job.id(), Schema.SCHEDULE),
                                 '"' + schedule.expression().toString() + "\" " + difference)));

@@ -15,7 +15,7 @@ public enum Purpose {
 
     private static final Pattern CLIENT_KEYS = Pattern.compile(
             "node|namespace|include|(redis|mysql|lock|triggers|events|history|magento)\\..*|door\\.socket|http\\.(host|port)"
-                    + "|indexers\\.\\*\\.(group|ttl|heartbeat|killGrace|successCodes)|defaults\\.successCodes");
+                    + "|indexers\\.\\*\\.(group|ttl|heartbeat|killGrace|successCodes|enabled)|defaults\\.(successCodes|enabled)");
 
     boolean needs(Key<?> key) {
         return switch (this) {

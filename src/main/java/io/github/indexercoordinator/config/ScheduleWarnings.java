@@ -7,7 +7,6 @@ import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Warns about schedules that run at other times than their author probably expects. */
@@ -26,8 +25,8 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
 
     void check(Collection<IndexerSettings> jobs) {
         for (IndexerSettings job : jobs) {
-            job.schedule().ifPresent(schedule -> checkWeekdays(job, Schema.SCHEDULE, schedule));
-            job.policy().expectSchedule().ifPresent(schedule -> checkWeekdays(job, Schema.EXPECT_SCHEDULE, schedule));
+            job.schedules().forEach(schedule -> checkWeekdays(job, Schema.SCHEDULE, schedule));
+            job.policy().expectSchedules().forEach(schedule -> checkWeekdays(job, Schema.EXPECT_SCHEDULE, schedule));
         }
         if (!WINTER_AND_SUMMER.stream().map(hostZone.getRules()::getOffset).allMatch(ZoneOffset.UTC::equals)) {
             checkZone(jobs);
@@ -48,8 +47,8 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
         List<String> paths = jobs.stream()
                 .filter(job -> !values.has(values.origin(job.id(), Schema.SCHEDULE_ZONE)))
                 .flatMap(job -> Stream.concat(
-                        atFixedHours(job, Schema.SCHEDULE, job.schedule()),
-                        atFixedHours(job, Schema.EXPECT_SCHEDULE, job.policy().expectSchedule())))
+                        atFixedHours(job, Schema.SCHEDULE, job.schedules()),
+                        atFixedHours(job, Schema.EXPECT_SCHEDULE, job.policy().expectSchedules())))
                 .distinct()
                 .toList();
         if (!paths.isEmpty()) {
@@ -61,8 +60,8 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
         }
     }
 
-    private Stream<String> atFixedHours(IndexerSettings job, Key<?> key, Optional<Schedule> schedule) {
-        return schedule.stream()
+    private Stream<String> atFixedHours(IndexerSettings job, Key<?> key, List<Schedule> schedules) {
+        return schedules.stream()
                 .filter(given -> !given.expression().everyHour())
                 .map(given -> values.origin(job.id(), key));
     }

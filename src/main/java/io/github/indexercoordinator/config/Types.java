@@ -137,6 +137,19 @@ final class Types {
                 list -> list.stream().map(element::show).toList().toString());
     }
 
+    /** A path or a list of paths. */
+    static ValueType<List<String>> paths() {
+        ValueType<List<String>> paths = listOf(text().where(it -> !it.isBlank(), "name a file"));
+        return new ValueType<>(paths.form(), given -> paths.read(asList(given)), paths.shown());
+    }
+
+    /** Makes a single value a list of one, without splitting it at commas. */
+    static Given asList(Given given) {
+        return given instanceof Given.Scalar one && !one.text().isBlank()
+                ? new Given.Items(one.place(), List.of(one.text()))
+                : given;
+    }
+
     static ValueType<List<Duration>> retryDelays() {
         ValueType<List<Duration>> delays = listOf(duration());
         return new ValueType<>(

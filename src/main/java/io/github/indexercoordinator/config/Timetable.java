@@ -1,0 +1,42 @@
+package io.github.indexercoordinator.config;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The times of one or more schedules in the same zone. A time that several of them have counts once. */
+public record Timetable(List<Schedule> schedules) {
+    /** The job's {@code schedule}. */
+    public static Optional<Timetable> of(IndexerSettings job) {
+        return job.schedule().map(first -> new Timetable(job.schedules()));
+    }
+
+    /** The job's {@code expectSchedule}. */
+    public static Optional<Timetable> expectedOf(IndexerSettings job) {
+        return job.policy()
+                .expectSchedule()
+                .map(first -> new Timetable(job.policy().expectSchedules()));
+    }
+
+    /** The first time after this moment. */
+    public Instant next(Instant after) {
+        return schedules.stream()
+                .map(schedule -> schedule.next(after))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    public ZoneId zone() {
+        return schedules.get(0).zone();
+    }
+
+    /** The expressions, for people and for stored keys. A single one is unchanged. */
+    public String expression() {
+        return schedules.stream()
+                .map(schedule -> schedule.expression().toString())
+                .collect(Collectors.joining("; "));
+    }
+}
