@@ -56,6 +56,18 @@ public final class Redactor {
         add(configuration);
     }
 
+    /** Knows no secrets yet. */
+    public Redactor() {}
+
+    /** A copy that also masks the secrets in these variables, so that those of one run are forgotten with it. */
+    public Redactor with(Map<String, String> variables) {
+        Redactor copy = new Redactor();
+        copy.secrets.addAll(secrets);
+        copy.credentials = credentials;
+        variables.forEach((name, value) -> SecretRules.inVariable(name, value).forEach(copy::remember));
+        return copy;
+    }
+
     /** Adds the secrets of a reload. Earlier secrets stay masked because a running job may still print them. */
     public void add(Configuration configuration) {
         ConfiguredSecrets.of(configuration).forEach(this::remember);

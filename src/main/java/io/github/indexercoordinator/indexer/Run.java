@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -59,6 +61,7 @@ final class Run implements Lease.Listener {
     /** The outcome of a run that is stopped before its plan is done. */
     private @Nullable RunOutcome stopOutcome;
 
+    private Map<String, String> fileVariables = Map.of();
     private Optional<RunResult> result = Optional.empty();
     private IndexChanges indexes = IndexChanges.NONE;
     private Duration worked = Duration.ZERO;
@@ -157,7 +160,27 @@ final class Run implements Lease.Listener {
         if (!settings.timeout().isZero()) {
             timeout = timers.after(settings.timeout(), () -> stop(RunOutcome.TIMED_OUT));
         }
-        return host.onContext(plan.begin()).compose(this::executeStep);
+        return readEnvFiles().compose(read -> host.onContext(plan.begin())).compose(this::executeStep);
+    }
+
+    /** Reads on another thread, because heartbeats must not wait for a hung mount. */
+    private Future<Void> readEnvFiles() {
+        if (!settings.hasCommand() || settings.policy().envFiles().isEmpty()) {
+            return Future.succeededFuture();
+        }
+        Future<Map<String, String>> read = Future.fromCompletionStage(FileAccess.inBackground(() -> {
+            Map<String, String> variables = EnvFile.read(settings);
+            output.hide(variables);
+            return variables;
+        }));
+        return host.onContext(read).transform(variables -> {
+            if (variables.failed()) {
+                return Future.failedFuture(
+                        new CommandStartException("envFile " + variables.cause().getMessage()));
+            }
+            fileVariables = variables.result();
+            return Future.succeededFuture();
+        });
     }
 
     /** Follows the plan from this step until it is done or the run is stopped. */
@@ -167,7 +190,7 @@ final class Run implements Lease.Listener {
                     .compose(due -> stopOutcome == null ? launch(command.words()) : Future.succeededFuture());
         }
         if (stopOutcome == null && step instanceof RunPlan.Next.Done done) {
-            result = Optional.of(done.result().masked(resources.mask()));
+            result = Optional.of(done.result().masked(output::masked));
         }
         return Future.succeededFuture();
     }
@@ -196,7 +219,8 @@ final class Run implements Lease.Listener {
     }
 
     private GuardedCommand command(List<String> words) throws CommandStartException {
-        Map<String, String> environment = new HashMap<>(settings.environment());
+        Map<String, String> environment = new HashMap<>(fileVariables);
+        environment.putAll(settings.environment());
         String lockKey = resources.lockKey().apply(settings.id());
         environment.putAll(CommandEnvironment.of(settings.id(), run(), lockKey));
         return new GuardedCommand(
@@ -294,7 +318,7 @@ final class Run implements Lease.Listener {
     }
 
     private void recordFailedStart(CommandStartException failure) {
-        String message = resources.mask().apply(String.valueOf(failure.getMessage()));
+        String message = output.masked(String.valueOf(failure.getMessage()));
         output.log(Level.ERROR).log(message);
         output.keep(message);
         result = Optional.of(RunResult.notStarted(message));

@@ -1,10 +1,12 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.guard.OutputLines;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -19,17 +21,17 @@ final class RunOutput implements OutputLines.Receiver {
 
     private final RunStart run;
     private final RunOutputs outputs;
-    private final UnaryOperator<String> mask;
     private final Consumer<String> unmasked;
     private final Consumer<String> history;
     private final OutputTail tail;
+    private volatile Redactor redactor;
 
     /** @param unmasked receives each line as it was printed */
     RunOutput(RunStart run, RunResources resources, Consumer<String> unmasked) {
         this.run = run;
         this.unmasked = unmasked;
         outputs = resources.outputs();
-        mask = resources.mask();
+        redactor = resources.redactor();
         history = outputs.begin(run.id());
         tail = new OutputTail(resources.outputTail());
     }
@@ -54,19 +56,24 @@ final class RunOutput implements OutputLines.Receiver {
 
     @Override
     public int maskableLength(String unfinished) {
-        return outputs.maskableLength(unfinished);
+        return redactor.maskableLength(unfinished);
     }
 
     /** Readers remove color codes and apply carriage returns, which can join the pieces of a secret. */
-    private String masked(String line) {
+    String masked(String line) {
         return maskedIfRevealing(
-                maskedIfRevealing(mask.apply(line), PrintableText::withoutColors), ShortOutput::overwritten);
+                maskedIfRevealing(redactor.redact(line), PrintableText::withoutColors), ShortOutput::overwritten);
     }
 
     private String maskedIfRevealing(String line, UnaryOperator<String> display) {
         String shown = display.apply(line);
-        String masked = shown.equals(line) ? line : mask.apply(shown);
+        String masked = shown.equals(line) ? line : redactor.redact(shown);
         return masked.equals(shown) ? line : masked;
+    }
+
+    /** Also masks the secrets among these variables. */
+    void hide(Map<String, String> variables) {
+        redactor = redactor.with(variables);
     }
 
     /** Adds a line that is already masked. */

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
@@ -29,7 +30,7 @@ import java.util.random.RandomGenerator;
  * @param receivesEvents whether this node receives the events of other nodes
  * @param outputTail how many bytes of output go into the event of a run that did not succeed
  * @param outputs stores the output of every run
- * @param mask hides secrets in output
+ * @param redactor hides secrets in output
  * @param database where commands may leave statements running; empty if none is known
  * @param plans chooses the commands of a run
  */
@@ -49,7 +50,7 @@ public record RunResources(
         boolean receivesEvents,
         int outputTail,
         RunOutputs outputs,
-        UnaryOperator<String> mask,
+        Redactor redactor,
         Optional<DatabaseSessions> database,
         RunPlans plans,
         JobPeers peers) {

@@ -176,7 +176,7 @@ final class Node implements StoreHealth.Listener {
                 stores.redis().any().isPresent(),
                 configuration.events().outputTail(),
                 history.outputs(),
-                live.redactor()::redact,
+                live.redactor(),
                 stores.sessions(host.clock()),
                 magento.plans(),
                 JobPeers.of(

@@ -9,6 +9,9 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.ReloadPlan;
 import io.github.indexercoordinator.config.ReloadStatus;
+import io.github.indexercoordinator.config.host.FileAccess;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +52,7 @@ public final class Reloader {
     private void applyFile(ConfigurationSource source) {
         try {
             ReloadPlan plan =
-                    ReloadPlan.of(live.current(), source.load(live.current().file()));
+                    ReloadPlan.of(live.current(), load(source, live.current().file()));
             plan.configuration().warnings().forEach(LOG::warn);
             apply(plan.configuration(), "configuration reloaded");
             report(List.of(), plan.restartRequired());
@@ -65,6 +68,17 @@ public final class Reloader {
         } catch (RuntimeException unexpected) {
             LOG.error("internal error during the reload", unexpected);
             reject(List.of("internal error; see the node's log"));
+        }
+    }
+
+    /** The loader waits for a pipe without a limit, for a passphrase at the start. A reload must not. */
+    private static Configuration load(ConfigurationSource source, Path file) throws ConfigurationException {
+        try {
+            return FileAccess.to(file).call(() -> Files.isRegularFile(file))
+                    ? source.load(file)
+                    : FileAccess.to("the pipe " + file).call(() -> source.load(file));
+        } catch (FileAccess.NoResponseException hung) {
+            throw new ConfigurationException(List.of(String.valueOf(hung.getMessage())));
         }
     }
 

@@ -3,8 +3,11 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Installation;
+import io.github.indexercoordinator.node.Reloader;
+import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.NodeProcess;
 import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -68,6 +71,49 @@ final class ReloadIT {
         first.exit(0);
         assertThat(node.command("a").command().environment()).containsEntry("V", "new");
         assertThat(redis.ask("get", "indexer_lock:group.g")).contains("web1");
+    }
+
+    @Test
+    void envFilesAreReadForEachRunAndTheirSecretsAreMasked() throws Exception {
+        Node node = start("jobs: { a: { directory: '%s', envFile: [.env, .env.local], env: { C: env } }, b: {} }"
+                .formatted(folder));
+        Files.writeString(folder.resolve(".env"), "API_KEY=hunter-key\nB=first\nC=first");
+        node.request("a", "1");
+        assertThat(node.events().first("released", "a").getMap())
+                .containsEntry("outcome", "failed")
+                .containsEntry("detail", "envFile " + folder.resolve(".env.local") + " does not exist");
+
+        Files.writeString(folder.resolve(".env.local"), "B=local\nC=local");
+        node.request("a", "2");
+        ScriptedLauncher.Command command = node.command("a");
+        command.print("error: hunter-key is not local");
+        command.exit(1);
+        node.request("b", "1");
+
+        assertThat(command.command().environment())
+                .containsAllEntriesOf(Map.of("API_KEY", "hunter-key", "B", "local", "C", "env"));
+        assertThat(node.command("b").command().environment()).doesNotContainKey("API_KEY");
+        eventually(
+                "the failure is stored",
+                () -> redis.ask("XRANGE", "indexer:history", "-", "+").contains("error: *** is not local"));
+    }
+
+    @Test
+    @Tag("slow")
+    void reloadFromAPipeWithoutAWriterFails() throws Exception {
+        Node node = start("jobs: { a: {} }");
+        Path file = folder.resolve("c.yaml");
+        Files.delete(file);
+        assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor())
+                .isZero();
+
+        try (LogCapture log = new LogCapture(Reloader.class.getName())) {
+            node.reloader().reload(loader());
+
+            assertThat(log.messages(Level.ERROR)).singleElement().asString().contains(file + " does not respond");
+        }
+        Files.writeString(file, ""); // Frees the abandoned reader.
+        assertThat(node.request("a", "1").getString("event")).isEqualTo("lock-won");
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.lock.Ledger;
@@ -186,7 +187,7 @@ final class FallbackFleet {
                     /* hears= */ false,
                     0,
                     new RunOutputs(time),
-                    line -> line,
+                    new Redactor(),
                     Optional.empty(),
                     RunPlans.ONE_COMMAND,
                     new JobPeers(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardedProcess;
@@ -280,7 +281,7 @@ final class InternalErrorTest {
                 /* hears= */ false,
                 0,
                 new RunOutputs(time, faulty(RunOutputs.Archive.class, RunOutputs.Archive.NONE), configuration.output()),
-                line -> line,
+                new Redactor(),
                 Optional.empty(),
                 faulty(RunPlans.class, (run, job) -> faulty(RunPlan.class, RunPlans.ONE_COMMAND.of(run, job))),
                 peers);

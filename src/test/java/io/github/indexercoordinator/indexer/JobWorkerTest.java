@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -69,7 +70,7 @@ final class JobWorkerTest {
                 true,
                 0,
                 new RunOutputs(time),
-                line -> line,
+                new Redactor(),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
                 JobPeers.none());

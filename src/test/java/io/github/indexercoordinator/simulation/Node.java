@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
@@ -274,7 +275,7 @@ final class Node {
                 fleet.redis() > 0,
                 0,
                 new RunOutputs(clock()),
-                line -> line,
+                new Redactor(),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
                 peers());

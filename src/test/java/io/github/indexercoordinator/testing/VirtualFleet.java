@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Installations;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunOutcome;
@@ -250,7 +251,7 @@ public final class VirtualFleet {
                     /* hears= */ false,
                     configuration.maxRuns(),
                     new RunOutputs(time),
-                    line -> line,
+                    new Redactor(),
                     Optional.empty(),
                     plans.apply(configuration),
                     JobPeers.of(

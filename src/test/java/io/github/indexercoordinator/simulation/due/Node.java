@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.SkipReason;
@@ -114,7 +115,7 @@ final class Node {
                 history.setup.redis,
                 0,
                 new RunOutputs(host.clock()),
-                line -> line,
+                new Redactor(),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
                 JobPeers.of(

@@ -1,0 +1,119 @@
+package io.github.indexercoordinator.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.indexercoordinator.config.host.FileContent;
+import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the {@code NAME=value} lines of a job's {@code envFile}. Nothing is expanded or executed. Errors give the line's
+ * number and never its text, which may be a secret.
+ */
+public final class EnvFile {
+    private static final Pattern IGNORED = Pattern.compile("[\\h\\n]++|#[^\\n]*+|export\\h++\\w++\\h*+\\n");
+    private static final Pattern NAME = Pattern.compile("(?:export\\h++)?([A-Za-z_]\\w*+)\\h*+=\\h*+");
+    private static final Pattern SINGLE_QUOTED = Pattern.compile("'((?:[^']++|'\\\\'')*+)'");
+    private static final Pattern DOUBLE_QUOTED = Pattern.compile("(?s)\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+    private static final Pattern UNQUOTED = Pattern.compile("(?!['\"“”„‘’])((?:\\h*+(?!(?<=\\h)#)[^\\h\\n]++)*+)");
+    private static final Pattern END = Pattern.compile("\\h*+(?:#[^\\n]*+)?\\n");
+
+    private final Path file;
+    private final String text;
+    private final Matcher match;
+    private int at;
+
+    private EnvFile(Path file, String content) {
+        this.file = file;
+        text = content.replaceAll("\\r\\n?", "\n") + "\n";
+        match = IGNORED.matcher(text).useTransparentBounds(true);
+    }
+
+    /** The variables of all of a job's files, where later ones win. Blocks for a limited time. */
+    public static Map<String, String> read(IndexerSettings job) throws IOException {
+        Map<String, String> variables = new LinkedHashMap<>();
+        for (String name : job.policy().envFiles()) {
+            Path file = Path.of(job.directory()).resolve(name);
+            byte[] bytes = FileContent.read(file);
+            try {
+                new EnvFile(file, FileContent.decode(bytes)).addTo(variables);
+            } catch (CharacterCodingException e) {
+                EnvFile damaged = new EnvFile(file, new String(bytes, UTF_8));
+                throw damaged.error(damaged.text.indexOf(0xFFFD), "is not valid UTF-8; save the file as UTF-8");
+            }
+        }
+        return variables;
+    }
+
+    /** Why {@code env} would not accept a variable, without its name or value; empty if it would. */
+    public static Optional<String> refusal(String name, String value) {
+        try {
+            var unused = CommandTypes.variables().read(new Given.Entries(Place.variable(name), Map.of(name, value)));
+            return Optional.empty();
+        } catch (UnfitException e) {
+            if (value.indexOf('\0') >= 0) {
+                return Optional.of("a value must not contain a NUL character");
+            }
+            return Optional.of(
+                    name.equals("PATH")
+                            ? "variables in PATH are not expanded; list its directories in full"
+                            : "the name is invalid or reserved, as INDEXER_* and COORDINATOR_* are; rename the variable");
+        }
+    }
+
+    private void addTo(Map<String, String> variables) throws IOException {
+        while (at < text.length()) {
+            int start = at;
+            if (skip(NAME)) {
+                String name = match.group(1);
+                String value = value();
+                Optional<String> refusal = refusal(name, value);
+                if (!skip(END) || refusal.isPresent()) {
+                    throw error(
+                            start, refusal.orElse("text follows the closing quote; check the quotes of this value"));
+                }
+                variables.put(name, value);
+            } else if (!skip(IGNORED)) {
+                throw error(start, "expected NAME=value; put quotes around a value that has several lines");
+            }
+        }
+    }
+
+    /** A backslash has its meaning in a shell only where that is needed to read the quotes as a shell does. */
+    private String value() throws IOException {
+        if (skip(SINGLE_QUOTED)) {
+            return match.group(1).replace("'\\''", "'");
+        }
+        if (skip(DOUBLE_QUOTED)) {
+            return match.group(1).replaceAll("\\\\([\"\\\\$`])", "$1");
+        }
+        if (skip(UNQUOTED)) {
+            return match.group(1);
+        }
+        throw error(at, "the quote is not closed, or is typographic; enclose the value in ' or \"");
+    }
+
+    private boolean skip(Pattern pattern) {
+        boolean found = match.usePattern(pattern).region(at, text.length()).lookingAt();
+        at = found ? match.end() : at;
+        return found;
+    }
+
+    private IOException error(int position, String what) {
+        long line = 1
+                + text.chars()
+                        .limit(Math.max(0, position))
+                        .filter(each -> each == '\n')
+                        .count();
+        return new IOException(file + ":" + line + ": " + what);
+    }
+}

@@ -1,0 +1,70 @@
+package io.github.indexercoordinator.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class EnvFileTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        A=plain words              ¦ plain words
+        ⏎# note⏎  export A = b # c ¦ b
+        A=b#c⏎export A             ¦ b#c
+        A=#c                       ¦ #c
+        A= # c                     ¦ ´´
+        A=first⏎A=$HOME `id` \\n=  ¦ $HOME `id` \\n=
+        A=' "${B}" # \\' # c       ¦ ´ "${B}" # \\´
+        A='it'\\''s'               ¦ it's
+        A="say \\"$(id)\\" \\n"    ¦ say "$(id)" \\n
+        A="one⏎⏎# B=two⏎"          ¦ one⏎⏎# B=two⏎
+        """)
+    void valueIsLiteral(String text, String value) throws Exception {
+        Map<String, String> expected = Map.of("A", value.replace('⏎', '\n'));
+
+        assertThat(read(text.replace('⏎', '\n'))).isEqualTo(expected);
+        assertThat(read("\uFEFF" + text.replace("⏎", "\r\n") + "\r\n")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "hunter2",
+                "A: hunter2",
+                "A='hunter2",
+                "A=\"hunter2\nB=\"c\"",
+                "A='a'hunter2",
+                "INDEXER_ID=hunter2",
+                "PATH=$hunter2",
+                "A=hunter2\0",
+                "A=“hunter2”"
+            })
+    void errorNamesTheLineWithoutShowingIt(String line) {
+        assertThatThrownBy(() -> read("OK='1\n2'\n" + line))
+                .hasMessageStartingWith(folder.resolve(".env") + ":3: ")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void sizeIsLimited() throws Exception {
+        assertThat(read("A=" + "a ".repeat(100_000) + "\nB=\"" + "\\\"a".repeat(100_000) + '"'))
+                .containsOnlyKeys("A", "B");
+        assertThatThrownBy(() -> read("#".repeat(2_000_000))).hasMessageEndingWith("is larger than 1 MiB");
+    }
+
+    private Map<String, String> read(String text) throws IOException {
+        LoadedConfiguration load = new LoadedConfiguration(folder);
+        load.write(".env", text);
+        return EnvFile.read(load.indexer("a", "jobs: { a: { directory: '" + folder + "', envFile: .env } }"));
+    }
+}
