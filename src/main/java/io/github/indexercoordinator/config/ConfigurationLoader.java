@@ -136,7 +136,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         faults.warnFirst(overlay(substitution, document, faults, magento));
         NamedFiles files = new NamedFiles(values, folder);
         Configuration configuration = new ConfigurationReader(
-                        values, files, substitution, hostName, ScheduleWarnings.hostZone(environment))
+                        values, files, substitution, hostName, Timetable.hostZone(environment))
                 .read(sources, document.indexers().keySet(), magento);
         faults.throwIfAny(configuration);
         return Faults.withMaskedWarnings(configuration);

@@ -1,14 +1,18 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.Shell;
+import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.Place;
 import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +28,7 @@ final class Faults {
 
     private final Set<Fault> faults = new LinkedHashSet<>();
     private final Set<String> unreadIncludes = new LinkedHashSet<>();
+    private final Map<Given, Consumer<Shell>> lineChecks = new HashMap<>();
     private final Set<String> paths = new HashSet<>();
     private final Set<String> underJobs = new HashSet<>();
     private final Set<Warning> warnings = new LinkedHashSet<>();
@@ -47,6 +52,15 @@ final class Faults {
     void warn(Place place, String path, Warning warning) {
         String message = escape(place + ": " + asWritten(path) + ": " + warning.message());
         warnings.add(new Warning(warning.kind(), warning.path(), message, escape(warning.correction())));
+    }
+
+    /** The shell of a line may be set by a later key, another file or a variable. */
+    void checkOnceShellIsKnown(Given line, Consumer<Shell> check) {
+        lineChecks.merge(line, check, Consumer::andThen);
+    }
+
+    void checkLine(Given line, Shell shell) {
+        lineChecks.getOrDefault(line, none -> {}).accept(shell);
     }
 
     /** Adds warnings about no particular line, which are listed first. */

@@ -1,13 +1,24 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.command.CommandWarnings;
+import io.github.indexercoordinator.config.command.Shell;
+import io.github.indexercoordinator.config.command.ShellLine;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Warns about jobs that are valid but behave differently from the crontab line they were probably copied from. */
 record JobWarnings(Values values, Substitution substitution, String node) {
     private static final Pattern SET_AT_RUN_TIME = Pattern.compile(
             "INDEXER_\\w+|BASH\\w*|PWD|OLDPWD|RANDOM|SECONDS|LINENO|PPID|E?UID|REPLY|OPTARG|PIPESTATUS|IFS");
+
+    private static final Pattern ASSIGNMENT = Pattern.compile(
+            "(?<![\\w-])\\w++(?=\\+?=)|\\b(for|select|getopts)\\s+(\\S*:\\S*\\s+)?\\w+|\\b(read|local)\\s[^;|&\\n<$]*+");
 
     void check(IndexerSettings job) {
         job.schedules()
@@ -18,12 +29,48 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         if (job.schedule().isEmpty() && !job.policy().catchUp().isZero() && values.isOwn(job.id(), Schema.CATCH_UP)) {
             values.warn(Schema.CATCH_UP.of(job.id()), "has no effect without a schedule");
         }
+        if (!job.hasCommand() && job.policy().expectSchedule().isPresent()) {
+            notForPrefixedLine(job.id(), Schema.NODES, List.of(), "put the line only in the crontabs of those servers");
+        }
         String path = values.origin(job.id(), Schema.COMMAND);
         if (job.hasCommand()) {
             checkCommand(job, path);
-        } else if (job.hasAutomaticRuns() && NodeProfile.unknown(node).mayRun(job)) {
-            values.warn(path, new Warning(Warning.Kind.MISSING_HANDLER, job.id(), missingHandler(job.id()), ""));
+            checkShell(job, path);
+            new CronHabitWarnings(values, job).check();
+        } else if (NodeProfile.unknown(node).mayRun(job)) {
+            checkWithoutCommand(job, path);
         }
+    }
+
+    /** Inherited settings cause no warning, because {@code defaults} are meant for the other jobs. */
+    private void checkWithoutCommand(IndexerSettings job, String path) {
+        String id = job.id();
+        if (job.schedule().isPresent()
+                || !job.policy().after().isEmpty()
+                || setsOtherThan(id, Schema.RETRIES, List.of())) {
+            values.warn(path, new Warning(Warning.Kind.MISSING_HANDLER, id, missingHandler(id), ""));
+        }
+        if (job.schedule().isEmpty() && job.policy().after().isEmpty()) {
+            notForPrefixedLine(
+                    id, Schema.TIMEOUT, Duration.ZERO, "put timeout before the line's command, or set hungAfter");
+            notForPrefixedLine(id, Schema.WHEN_BUSY, WhenBusy.SKIP, "a call during a run is always skipped");
+            notForPrefixedLine(id, Schema.ON_INTERRUPT, OnInterrupt.FAIL, "an interrupted line is never repeated");
+            notForPrefixedLine(id, Schema.DIRECTORY_OF_INDEXER, "", "use cd in the line");
+            notForPrefixedLine(id, Schema.ENVIRONMENT, Map.of(), "set the variables in the crontab");
+            notForPrefixedLine(id, Schema.ENV_FILE, List.of(), "read the file in the line");
+            notForPrefixedLine(id, Schema.SHELL, Shell.SH, "use bash -eo pipefail -c in the line");
+        }
+    }
+
+    private <T> void notForPrefixedLine(String job, Key<T> key, T harmless, String instead) {
+        if (setsOtherThan(job, key, harmless)) {
+            String message = "does not apply to a crontab line that runs under exec (command: []); " + instead;
+            values.warn(key.of(job), new Warning(Warning.Kind.MISSING_HANDLER, job, message, ""));
+        }
+    }
+
+    private <T> boolean setsOtherThan(String job, Key<T> key, T harmless) {
+        return values.isOwn(job, key) && !values.of(job, key).equals(harmless);
     }
 
     private static String missingHandler(String job) {
@@ -33,12 +80,12 @@ record JobWarnings(Values values, Substitution substitution, String node) {
     }
 
     private void checkCommand(IndexerSettings job, String path) {
-        String line = String.join(" ", job.command());
+        Set<String> assigned = assignedIn(String.join(" ", job.command()));
         for (Substitution.Reference reference : substitution.referencesIn(path)) {
             String name = reference.name();
             if (job.environment().containsKey(name)
                     || SET_AT_RUN_TIME.matcher(name).matches()
-                    || assigns(line, name)) {
+                    || assigned.contains(name)) {
                 values.warn(
                         path,
                         "${" + name + "} is replaced when the file is loaded, which hides the job's own variable;"
@@ -52,17 +99,35 @@ record JobWarnings(Values values, Substitution substitution, String node) {
                                 + " outside the shell's single quotes");
             }
         }
+    }
+
+    private void checkShell(IndexerSettings job, String path) {
+        Shell shell = values.of(job.id(), Schema.SHELL);
+        values.checkLine(path, shell);
+        if (ShellLine.in(job.command()).filter(ShellLine::isUnclosed).isPresent() && !values.hasCorrection(path)) {
+            values.warn(
+                    path,
+                    "has an unclosed quote or substitution, so the shell rejects it; close it, and write the line"
+                            + " below \"command: |\", where YAML needs no quotes");
+        }
         Optional<String> defaultChildWait = Optional.of(job.policy().waitForChildren())
                 .filter(JobPolicy.DEFAULT.waitForChildren()::equals)
                 .map(Durations::show);
-        new CommandWarnings(job.policy().successCodes(), defaultChildWait, Types::quote)
-                .of(job.command())
-                .forEach(warning -> values.warn(path, warning));
+        CommandWarnings checks = new CommandWarnings(job.policy().successCodes(), defaultChildWait, Types::quote);
+        checks.of(job.command()).forEach(warning -> values.warn(path, warning));
+        if (shell == Shell.BASH || !values.has(values.origin(job.id(), Schema.SHELL))) {
+            checks.hiddenFailure(job.command())
+                    .ifPresent(warning -> values.warn(
+                            path, warning + (shell == Shell.SH ? ". To keep it as it is, write shell: sh" : "")));
+        }
     }
 
-    private static boolean assigns(String line, String name) {
-        String assignment = "(?<![\\w-])" + name + "\\+?=";
-        String loopOrInput = "\\b(for|select|read|local|getopts)\\s([^;|&\\n]*\\s)?" + name + "\\b";
-        return Pattern.compile(assignment + "|" + loopOrInput).matcher(line).find();
+    /** The variables that a shell line sets, and a few other words. */
+    private static Set<String> assignedIn(String line) {
+        return ASSIGNMENT
+                .matcher(line)
+                .results()
+                .flatMap(found -> Stream.of(found.group().split("\\W+")))
+                .collect(Collectors.toSet());
     }
 }

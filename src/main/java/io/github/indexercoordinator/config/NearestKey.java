@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,21 @@ final class NearestKey {
             "retries", List.of("retry", "attempts"));
 
     private NearestKey() {}
+
+    /** What to do instead of a job key that cron or another scheduler has, and that has no counterpart here. */
+    static Optional<String> alternative(String name) {
+        return Optional.ofNullable(
+                switch (name.toLowerCase(Locale.ROOT).replaceAll("[_-]", "")) {
+                    case "user", "runas", "runasuser" ->
+                        "every job runs as the node's user. For a different user, write command: [],"
+                                + " and prefix the line in that user's crontab with: indexer-coordinator exec -q --slot JOB --";
+                    case "mailto", "mailfrom", "mail", "email" ->
+                        "failures are mailed to a mail target under notify.targets,"
+                                + " whose jobs key selects the jobs (see docs/alerts.md)";
+                    case "disabled", "disable", "suspend", "active" -> "to turn a job off, write enabled: false";
+                    default -> null;
+                });
+    }
 
     /** A name in this section that is a synonym or differs in few letters. */
     static Optional<String> inSection(String name, String section) {

@@ -1,27 +1,16 @@
 package io.github.indexercoordinator.config;
 
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /** Warns about schedules that run at other times than their author probably expects. */
 record ScheduleWarnings(Values values, ZoneId hostZone) {
     private static final List<Instant> WINTER_AND_SUMMER =
             List.of(Instant.parse("2027-01-15T00:00:00Z"), Instant.parse("2027-07-15T00:00:00Z"));
-
-    /** The zone in which cron runs on this host. */
-    static ZoneId hostZone(Map<String, String> environment) {
-        try {
-            return ZoneId.of(environment.getOrDefault("TZ", "").replaceFirst("^:", ""));
-        } catch (DateTimeException unsetOrNotAName) {
-            return ZoneId.systemDefault();
-        }
-    }
 
     void check(Collection<IndexerSettings> jobs) {
         for (IndexerSettings job : jobs) {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.command.CommandSpelling;
+import io.github.indexercoordinator.config.command.Shell;
 import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.Place;
 import io.github.indexercoordinator.config.yaml.UnfitException;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.Mark;
@@ -59,6 +61,11 @@ final class YamlSource {
 
     private void section(Node node, String schemaPath, String path) {
         if (YamlValues.isNull(node)) {
+            return;
+        }
+        if (node instanceof ScalarNode text && text.getValue().contains(":\u00a0")) {
+            faults.add(
+                    place(node.getStartMark()), path, "replace the no-break space (U+00A0) after the key with a space");
             return;
         }
         if (!(node instanceof MappingNode mapping)) {
@@ -169,20 +176,25 @@ final class YamlSource {
         } catch (UnfitException e) {
             faults.add(place, path, e);
         }
-        if (form == ValueType.Form.JSON_LIST) {
-            checkSpelling(node, path, place);
+        if (form == ValueType.Form.JSON_LIST && document.values().get(path) instanceof Given.Scalar line) {
+            faults.checkOnceShellIsKnown(line, shell -> checkSpelling(node, shell, path, place));
+        } else if (form == ValueType.Form.JSON_LIST) {
+            checkSpelling(node, Shell.SH, path, place);
         } else if (key.equals(Schema.NOTIFY_TARGETS) && node instanceof SequenceNode targets) {
             targets.getValue().stream()
                     .flatMap(target -> target instanceof MappingNode map ? map.getValue().stream() : Stream.empty())
                     .filter(entry -> entry.getKeyNode() instanceof ScalarNode name
                             && name.getValue().equalsIgnoreCase("command"))
                     .forEach(entry -> checkSpelling(
-                            entry.getValueNode(), path, place(entry.getKeyNode().getStartMark())));
+                            entry.getValueNode(),
+                            Shell.SH,
+                            path,
+                            place(entry.getKeyNode().getStartMark())));
         }
     }
 
-    private void checkSpelling(Node command, String path, Place place) {
-        CommandSpelling.correction(command, fileLines).ifPresent(found -> {
+    private void checkSpelling(Node command, Shell shell, String path, Place place) {
+        CommandSpelling.correction(command, shell, fileLines).ifPresent(found -> {
             String message = found.causes() + "; if that is not intended, write command: ";
             faults.warn(
                     place,
@@ -218,6 +230,11 @@ final class YamlSource {
         if (name.equals("…")) {
             return "it has no value and could be part of a secret, so it is not shown. Put quotes around a value"
                     + " that contains a comma. Keys valid here: " + String.join(", ", Schema.namesIn(section));
+        }
+        Optional<String> alternative = NearestKey.alternative(name)
+                .filter(hint -> Set.of("", Schema.DEFAULTS, Schema.ANY_INDEXER).contains(section));
+        if (alternative.isPresent()) {
+            return alternative.get();
         }
         String parent = path.substring(0, path.length() - name.length());
         return NearestKey.inSection(name, section)

@@ -55,7 +55,7 @@ class ConfigurationFaultsTest {
     }
 
     static Stream<Arguments> syntax() {
-        String quoted = "2: invalid YAML: a value that starts with one of * @ & ! % ` > | needs quotes, "
+        String quoted = "2: invalid YAML: a value that starts with one of * @ & ! % ` > | [ { needs quotes, "
                 + "as in \"*/5 * * * *\"";
         return Stream.of(
                 arguments("lock:\n\tttl: 60s", "2: invalid YAML: indent with spaces, not tabs"),

@@ -82,7 +82,8 @@ final class ScheduleTest {
             "61 * * * *"  | the minute "61" is not a number from 0 to 59
             "* * * *"     | must have five fields (minute, hour, day, month, weekday) such as "30 2 * * *", but has 4
             "0 0 31 2 *"  | "0 0 31 2 *" never runs because that date does not exist
-            [a]           | must be one value, not a list
+            {a: b}        | must be one value, not a map
+            [0,5 * * * *] | each item needs five fields, and quotes if it contains a comma, as in ["0,30 6 * * *", "@daily"]
             """)
     void whatNeverComesIsAFaultWithItsLine(String written, String fault) {
         assertEquals(

@@ -25,25 +25,26 @@ class ShippedConfigurationTest {
     void everyKeyIsListedWithItsDefault() throws Exception {
         Document document = ParsedYaml.document(Files.readString(SHIPPED));
         for (Key<?> key : Schema.keys()) {
-            if (!key.forIndexers() && !ofMysql(key)) {
+            if (!key.forIndexers() && !isCommentedOut(key)) {
                 assertIsDefault(key, document);
             }
         }
     }
 
     @Test
-    void mysqlIsShownInAnExampleWithItsDefaults() throws Exception {
+    void optionalKeysAreShownInCommentsWithTheirDefaults() throws Exception {
         Document document = ParsedYaml.document(withExamples());
         for (Key<?> key : Schema.keys()) {
-            if (ofMysql(key) && !key.equals(Schema.MYSQL_URI)) {
+            if (isCommentedOut(key) && !key.equals(Schema.MYSQL_URI)) {
                 assertIsDefault(key, document);
             }
         }
         assertTrue(document.values().containsKey(Schema.MYSQL_URI.path()));
     }
 
-    private static boolean ofMysql(Key<?> key) {
-        return key.path().startsWith("mysql.");
+    /** An active {@code shell: sh} would silence warnings, and the previous release refuses all four job keys. */
+    private static boolean isCommentedOut(Key<?> key) {
+        return key.path().matches("mysql\\..*|defaults\\.(shell|envFile|enabled|description)");
     }
 
     @Test

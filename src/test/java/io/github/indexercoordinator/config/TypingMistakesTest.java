@@ -65,8 +65,8 @@ final class TypingMistakesTest {
                 "[su, -s, /bin/sh, -c, 'php feed.php', www-data]",
                 "['/opt/my app/run', 'two --words']",
                 "[ssh, host, bin/feed --full]",
-                "⏎- sh⏎- -c⏎- |⏎  cd /tmp # a comment⏎  bin/feed",
-                "⏎- sh⏎- -c⏎- >⏎  cd /tmp &&⏎  php⏎  bin/feed⏎  --full⏎  | gzip",
+                "⏎- sh⏎- -c⏎- |⏎  cd /tmp && # a comment⏎  bin/feed",
+                "⏎- sh⏎- -c⏎- >⏎  cd /tmp &&⏎  php⏎  bin/feed⏎  --full⏎  | gzip || alert",
                 "⏎- sh⏎- -c⏎- bin/feed --full # a comment"
             })
     void aCommandThatRunsAsWrittenCausesNoWarning(String written) {

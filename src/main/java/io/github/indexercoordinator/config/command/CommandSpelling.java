@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.nodes.Node;
@@ -18,12 +17,12 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  */
 public final class CommandSpelling {
 
+    private static final String USER_COLUMN =
+            "starts with a crontab's user column, but a job always runs as the node's user";
     static final String INTERPRETER = "(\\S*/)?(php[\\d.]*|python[\\d.]*|node|perl|ruby|(ba|da|z)?sh)";
 
     /** Keeps the time to load a file linear. A longer command is generated or a script, and rarely mistyped. */
     static final int MAX_LENGTH = 2000;
-
-    private static final Pattern POSIX_SHELL = Pattern.compile("(.*/)?(da)?sh");
 
     private final List<String> causes = new ArrayList<>();
     private final List<Word> words = new ArrayList<>();
@@ -63,9 +62,9 @@ public final class CommandSpelling {
     }
 
     /** Empty if the command looks right. */
-    public static Optional<Correction> correction(Node command, List<String> fileLines) {
+    public static Optional<Correction> correction(Node command, Shell shell, List<String> fileLines) {
         if (command instanceof ScalarNode line && line.getValue().length() <= MAX_LENGTH) {
-            return new CommandSpelling(fileLines).checkLine(line);
+            return new CommandSpelling(fileLines).checkLine(line, shell);
         }
         if (!(command instanceof SequenceNode list)
                 || list.getValue().isEmpty()
@@ -82,11 +81,18 @@ public final class CommandSpelling {
     private Optional<Correction> check(List<ScalarNode> items) {
         list.rejoinAtCommas(items);
         words.replaceAll(word -> yaml.restoreYamlComment(yaml.restoreNegation(word)));
+        String joined = String.join(" ", list.texts());
+        if (!words.get(0).text().contains(" ")
+                && words.size() > 1
+                && !ShellLine.withoutUser(joined).equals(joined)) {
+            causes.add(USER_COLUMN);
+            words.remove(0);
+        }
         list.separateLineFromOption();
         OptionalInt line = ShellLine.indexIn(list.texts());
         if (line.isPresent()) {
             Word corrected = correctLine(words.get(line.getAsInt()));
-            boolean posix = list.texts().subList(0, line.getAsInt()).stream().anyMatch(POSIX_SHELL.asMatchPredicate());
+            boolean posix = ShellLine.usesPosixShell(list.texts());
             words.set(line.getAsInt(), posix ? correctRedirections(corrected) : corrected);
             list.correctShellArguments(line.getAsInt());
         } else {
@@ -95,17 +101,23 @@ public final class CommandSpelling {
         return result(/* isList= */ true);
     }
 
-    private Optional<Correction> checkLine(ScalarNode line) {
+    private Optional<Correction> checkLine(ScalarNode line, Shell shell) {
         Word written = yaml.restoreNegation(new Word(line.getValue(), line));
         if (!ShellLine.isShellLine(written.text())) {
             return Optional.empty();
         }
-        words.add(correctRedirections(correctLine(yaml.restoreYamlComment(written))));
+        Word corrected = correctLine(yaml.restoreYamlComment(written));
+        words.add(shell == Shell.SH ? correctRedirections(corrected) : corrected);
         return result(/* isList= */ false);
     }
 
     private Word correctLine(Word written) {
         Word line = escapeShellComment(yaml.separateFoldedLines(written));
+        line = line.correctedTo(ShellLine.withoutUser(line.text()), USER_COLUMN, causes);
+        line = line.correctedTo(
+                ShellLine.withQuotedAmpersands(line.text()),
+                "an & without quotes cuts the argument and moves the command to the background, which hides its failure",
+                causes);
         return line.correctedTo(
                 ShellLine.withPlainSpaces(line.text()), "a no-break space (U+00A0) does not separate words", causes);
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config.command;
 
+import io.github.indexercoordinator.config.command.HiddenFailures.Cause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
 public record CommandWarnings(
         List<Integer> successCodes, Optional<String> defaultChildWait, UnaryOperator<String> quote) {
     private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
+    private static final String USE_BASH = "write shell: bash, or for a list: [bash, -eo, pipefail, -c, 'LINE']";
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
 
     private static final Pattern SCHEDULE = Pattern.compile("^\\h*([\\d*][\\d*/,-]*\\h+){3}\\S+\\h+\\S+\\h");
@@ -40,16 +42,23 @@ public record CommandWarnings(
         List<List<String>> steps = line.map(ShellLine::commands).orElse(List.of(command));
         List<String> warnings = new ArrayList<>();
         for (List<String> step : steps) {
-            scheduler(step).or(() -> consumer(step)).ifPresent(warnings::add);
+            unfitAsJob(step).ifPresent(warnings::add);
         }
         if (steps.stream().anyMatch(CommandWarnings::usesFlock) || usesFlock(command)) {
             warnings.add("flock excludes only processes on one server, and the job can run on any; remove it, and give"
                     + " jobs that shared a lock file the same group" + GUIDE);
         }
-        if (steps.size() > 1 && isGrepFilter(steps.get(steps.size() - 1)) && !successCodes.contains(1)) {
-            warnings.add("the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
-                    + " prints something succeeds; remove grep, or set successCodes: [0, 1]" + GUIDE);
+        if (endsWithGrepFilter(steps)) {
+            warnings.add(
+                    String.join(" ", command).contains("pipefail")
+                            ? "the final grep fails the run if it prints nothing; remove grep, because successCodes: [0, 1] would also hide failures"
+                                    + GUIDE
+                            : "the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
+                                    + " prints something succeeds; remove grep, or set successCodes: [0, 1]" + GUIDE);
         }
+        line.filter(text -> ShellLine.usesPosixShell(command))
+                .flatMap(BashSyntax::in)
+                .ifPresent(syntax -> warnings.add(syntax + " needs Bash, but sh runs this line; " + USE_BASH));
         if (defaultChildWait.isPresent()
                 && line.filter(ShellLine::endsInBackground).isPresent()) {
             warnings.add("the work that & starts in the background is killed " + defaultChildWait.get()
@@ -67,6 +76,27 @@ public record CommandWarnings(
             warnings.add("\\% is crontab's escape and is not removed here; write % alone");
         }
         return warnings;
+    }
+
+    /** A warning if a step of the command's shell line can fail while the run succeeds. */
+    public Optional<String> hiddenFailure(List<String> command) {
+        Optional<String> line = ShellLine.in(command).filter(text -> !endsWithGrepFilter(ShellLine.commands(text)));
+        return line.flatMap(text -> HiddenFailures.in(command)).map(cause -> {
+            Optional<Cause> underBash = HiddenFailures.in(Shell.BASH.command(line.orElseThrow()));
+            if (underBash.isEmpty()) {
+                return (cause == Cause.PIPE ? "the last command of a pipe" : "a later command")
+                        + " can hide a failure, so the run would succeed; " + USE_BASH;
+            }
+            return underBash.get() == Cause.BACKGROUND
+                    ? "a single & can hide a failure of the command before it; write && to run the commands in order"
+                    : "a later command can hide a failure before &&, even with shell: bash; join all commands with &&,"
+                            + " or write each on its own line with shell: bash";
+        });
+    }
+
+    /** Why a simple command must not become a job, if it starts a scheduler or a queue consumer. */
+    public static Optional<String> unfitAsJob(List<String> words) {
+        return scheduler(words).or(() -> consumer(words));
     }
 
     private static boolean isComment(String line) {
@@ -93,13 +123,21 @@ public record CommandWarnings(
                         + " killed at its timeout; run it as a systemd service" + GUIDE);
     }
 
+    private boolean endsWithGrepFilter(List<List<String>> steps) {
+        List<String> last = steps.size() > 1 ? steps.get(steps.size() - 1) : List.of();
+        return isGrep(last) && !isQuietGrep(last) && !successCodes.contains(1);
+    }
+
     /** A quiet grep is no filter: it is there to decide the exit code. */
-    private static boolean isGrepFilter(List<String> words) {
+    static boolean isQuietGrep(List<String> words) {
+        return isGrep(words) && first(words, QUIET).isPresent();
+    }
+
+    private static boolean isGrep(List<String> words) {
         return words.stream()
-                        .dropWhile(word -> word.matches("(?s)\\w+=.*"))
-                        .limit(1)
-                        .anyMatch(word -> program(word).matches("[ef]?grep"))
-                && first(words, QUIET).isEmpty();
+                .dropWhile(word -> word.matches("(?s)\\w+=.*"))
+                .limit(1)
+                .anyMatch(word -> program(word).matches("[ef]?grep"));
     }
 
     private static boolean usesFlock(List<String> words) {

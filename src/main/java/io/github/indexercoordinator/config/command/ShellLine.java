@@ -1,30 +1,32 @@
 package io.github.indexercoordinator.config.command;
 
+import io.github.indexercoordinator.config.command.ShellScanner.Kind;
+import io.github.indexercoordinator.config.command.ShellScanner.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Splits the line of {@code sh -c LINE} into its simple commands. Accurate enough for warnings, not for execution. */
 public final class ShellLine {
     private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh");
+    private static final Pattern POSIX_SHELL = Pattern.compile("(.*/)?(da)?sh");
     private static final Pattern OPTION = Pattern.compile("[-+][A-Za-z]+|--[a-z-]*");
-    private static final Pattern TOKEN = Pattern.compile(
-            "#[^\\n]*+"
-                    + "|(?<redirection>[0-9&]?[<>]++&?\\h*+)?+"
-                    + "(?<word>(?:'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`|\\$\\([^)]*+\\)|\\\\.|[^\\s;&|()<>'\"`\\\\])++)"
-                    + "|(?<separator>[;&|()\\n])",
-            Pattern.DOTALL);
-    private static final Pattern BACKGROUND = Pattern.compile("(?<![&|<>])&(?![&>])");
+
+    private static final Pattern USER_COLUMN = Pattern.compile(
+            "^(root|www-data|www|wwwrun|apache|nobody|ubuntu|ec2-user|(?:nginx|deploy|magento|postgres|backup|app|admin|forge)"
+                    + "(?=\\h+(?:" + CommandSpelling.INTERPRETER
+                    + "|\\S*bin/\\S+)(?!\\S))|(?!if\\b|time\\b|echo\\b|command\\b)[a-z][\\w-]*(?=\\h+cd\\h))\\h+(?=[\\w/.~$(\\[])");
     private static final Pattern QUOTED_OR_NO_BREAK_SPACE = Pattern.compile("'[^']*+'|\"[^\"]*+\"|(\\xA0)");
     private static final Pattern RETURNS_AT_ONCE = Pattern.compile("disown|echo|exit|true|:|done|fi|esac|}");
 
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w./][\\w./+-]*");
     private static final Pattern BUILT_IN = Pattern.compile(
             "[.]|alias|case|cd|command|eval|exec|exit|export|for|getopts|hash|if|read|readonly|set|shift|time|trap|type"
-                    + "|ulimit|umask|unset|until|wait|while");
+                    + "|source|pushd|declare|let|shopt|function|ulimit|umask|unset|until|wait|while");
 
     private static final Pattern PROGRAM = Pattern.compile("[\\p{L}\\w./{}+@:-]+");
 
@@ -37,16 +39,18 @@ public final class ShellLine {
 
     /** The program that a job's shell line starts first, if only its name decides which file that is. */
     public static Optional<String> firstProgram(List<String> command) {
-        if (command.size() != 3 || !command.subList(0, 2).equals(List.of("/bin/sh", "-c"))) {
+        String line = in(command).orElse("");
+        if (Stream.of(Shell.values()).noneMatch(shell -> shell.command(line).equals(command))
+                || !withoutUser(line).equals(line)) {
             return Optional.empty();
         }
-        return Optional.of(command.get(2).strip().split("[\\s;&|]", 2)[0])
+        return Optional.of(line.strip().split("[\\s;&|]", 2)[0])
                 .filter(PLAIN_WORD.asMatchPredicate())
                 .filter(BUILT_IN.asMatchPredicate().negate());
     }
 
     /** The line that a command passes to a shell, also behind a prefix such as {@code nice}. */
-    static Optional<String> in(List<String> command) {
+    public static Optional<String> in(List<String> command) {
         OptionalInt index = indexIn(command);
         return index.isPresent() ? Optional.of(command.get(index.getAsInt())) : Optional.empty();
     }
@@ -70,27 +74,79 @@ public final class ShellLine {
         return OptionalInt.empty();
     }
 
+    /** Whether a command passes its line to a shell that may lack Bash's extensions. */
+    public static boolean usesPosixShell(List<String> command) {
+        return command.stream().limit(indexIn(command).orElse(0)).anyMatch(POSIX_SHELL.asMatchPredicate());
+    }
+
     /** The position of a {@code #} that follows a command and starts a word, as in {@code --channel #ops}. */
     static OptionalInt accidentalComment(String line) {
         boolean afterWord = false;
-        for (Matcher token = TOKEN.matcher(line); token.find(); ) {
-            if (afterWord && token.group().matches("#\\w.*")) {
+        for (Token token : ShellScanner.scan(line)) {
+            if (afterWord && token.text().matches("#\\w.*")) {
                 return OptionalInt.of(token.start());
             }
-            afterWord = token.group("word") != null;
+            afterWord = token.kind() != Kind.OPERATOR;
         }
         return OptionalInt.empty();
     }
 
     /** Rewrites Bash's {@code &> FILE}, which a POSIX shell reads as {@code &} and a separate redirection. */
-    static String withPosixRedirections(String line) {
-        return TOKEN.matcher(line).replaceAll(token -> {
-            String text = token.group();
-            if (text.startsWith("&>") && !line.startsWith("&", token.start() - 1)) {
-                text = (line.startsWith(" ", token.start() - 1) ? "" : " ") + text.substring(1) + " 2>&1";
+    public static String withPosixRedirections(String line) {
+        StringBuilder result = new StringBuilder();
+        int copied = 0;
+        for (Token token : ShellScanner.scan(line)) {
+            if (token.text().startsWith("&>")) {
+                result.append(line, copied, token.start())
+                        .append(line.startsWith(" ", token.start() - 1) ? "" : " ")
+                        .append(token.text().substring(1))
+                        .append(" 2>&1");
+                copied = token.end();
             }
-            return Matcher.quoteReplacement(text);
-        });
+        }
+        return result + line.substring(copied);
+    }
+
+    /** Keeps each {@code &} inside a word, as in a URL, from starting a background process. */
+    public static String withQuotedAmpersands(String line) {
+        List<Token> tokens = ShellScanner.scan(line);
+        StringBuilder result = new StringBuilder();
+        int copied = 0;
+        for (int i = 0; i < tokens.size(); i++) {
+            int start = tokens.get(i).start();
+            List<String> parts = new ArrayList<>(List.of(tokens.get(i).text()));
+            for (; isInsideWord(tokens, i + 1); i += 2) {
+                parts.add(tokens.get(i + 2).text());
+            }
+            if (parts.size() > 1) {
+                String word = String.join("&", parts);
+                result.append(line, copied, start)
+                        .append(
+                                word.matches("\\w[^'\"\\\\]*") && word.contains("?")
+                                        ? '"' + word + '"'
+                                        : String.join("\\&", parts));
+                copied = tokens.get(i).end();
+            }
+        }
+        return result + line.substring(copied);
+    }
+
+    private static boolean isInsideWord(List<Token> tokens, int index) {
+        return index + 1 < tokens.size()
+                && tokens.get(index).is("&")
+                && tokens.get(index - 1).isWord()
+                && tokens.get(index + 1).isWord()
+                && !tokens.get(index + 1).is("wait")
+                && tokens.get(index - 1).end() + 1 == tokens.get(index + 1).start();
+    }
+
+    /** Removes what looks like the user column of {@code /etc/crontab}. */
+    public static String withoutUser(String line) {
+        return USER_COLUMN.matcher(line).replaceFirst("");
+    }
+
+    public static boolean isUnclosed(String line) {
+        return ShellScanner.scan(line).stream().anyMatch(token -> token.kind() == Kind.UNCLOSED);
     }
 
     /** Replaces the no-break spaces outside quotes, which pasting from a web page leaves between words. */
@@ -101,14 +157,12 @@ public final class ShellLine {
     }
 
     /** Whether the shell exits right after it has started a command with {@code &}. */
-    static boolean endsInBackground(String line) {
-        Matcher background = BACKGROUND.matcher(line).useTransparentBounds(true);
-        int rest = -1;
-        for (Matcher token = TOKEN.matcher(line); token.find(); ) {
-            if (background.region(token.start(), token.end()).matches()) {
-                rest = token.end();
-            }
-        }
+    public static boolean endsInBackground(String line) {
+        int rest = ShellScanner.scan(line).stream()
+                .filter(token -> token.is("&"))
+                .mapToInt(Token::end)
+                .max()
+                .orElse(-1);
         return rest >= 0
                 && commands(line.substring(rest)).stream()
                         .map(words -> words.get(0))
@@ -116,15 +170,15 @@ public final class ShellLine {
     }
 
     /** The words of each command, without quotes, comments and redirections. */
-    static List<List<String>> commands(String line) {
+    public static List<List<String>> commands(String line) {
         List<List<String>> commands = new ArrayList<>();
         List<String> words = new ArrayList<>();
-        for (Matcher token = TOKEN.matcher(line + "\n"); token.find(); ) {
-            if (token.group("separator") != null && !words.isEmpty()) {
+        for (Token token : ShellScanner.scan(line + "\n")) {
+            if (token.kind() == Kind.OPERATOR && !words.isEmpty()) {
                 commands.add(List.copyOf(words));
                 words.clear();
-            } else if (token.group("word") != null && token.group("redirection") == null) {
-                words.add(token.group("word").replaceAll("['\"]", ""));
+            } else if (token.isWord()) {
+                words.add(token.unquoted());
             }
         }
         return commands;

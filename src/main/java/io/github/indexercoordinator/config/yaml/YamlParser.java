@@ -25,6 +25,9 @@ public final class YamlParser {
     /** Pasting from a web page leaves no-break spaces in indentation and after keys, where YAML reads them as text. */
     private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?m)^ *(?:- *|[\\w.-]+:)?\\xA0");
 
+    private static final String USE_BLOCK =
+            ". A shell line needs no quotes or escapes in a | block: write \"command: |\", and the line indented below it";
+
     private YamlParser() {}
 
     /** The root node; a null scalar if the text is empty. */
@@ -33,7 +36,12 @@ public final class YamlParser {
             return compose(SeparatorTabs.replace(text), file);
         } catch (MarkedYAMLException e) {
             rejectPasteArtifacts(text, file);
-            throw new UnfitException(place(file, e.getProblemMark()), "invalid YAML: " + explain(e));
+            Place place = place(file, e.getProblemMark());
+            boolean inCommand = text.lines()
+                    .skip(Math.max(0, place.line() - 1))
+                    .limit(1)
+                    .anyMatch(line -> line.contains("command:"));
+            throw new UnfitException(place, "invalid YAML: " + explain(e) + (inCommand ? USE_BLOCK : ""));
         } catch (ReaderException e) {
             throw new UnfitException(
                     lineAt(file, text, Math.max(0, text.indexOf(e.getCodePoint()))),
@@ -90,7 +98,7 @@ public final class YamlParser {
             return "this alias has no anchor above it; a value that starts with * needs quotes";
         }
         if (QUOTES_A_VALUE.matcher(e.getContext() + " " + problem).find()) {
-            return "a value that starts with one of * @ & ! % ` > | needs quotes, as in \"*/5 * * * *\"";
+            return "a value that starts with one of * @ & ! % ` > | [ { needs quotes, as in \"*/5 * * * *\"";
         }
         if (problem.contains("escape")) {
             return "a backslash in double quotes starts an escape sequence; use single quotes";

@@ -1,0 +1,254 @@
+package io.github.indexercoordinator.config.command;
+
+import io.github.indexercoordinator.config.command.ShellScanner.Kind;
+import io.github.indexercoordinator.config.command.ShellScanner.Token;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the places in a shell line where a step can fail while the line succeeds. A failure counts as handled in a
+ * condition, in a statement with {@code ||}, and if the next statement reads {@code $?}.
+ */
+final class HiddenFailures {
+    /** Their failure is of no interest, or ends the shell anyway. */
+    private static final Set<String> HARMLESS = Set.of(
+            "echo",
+            "printf",
+            "date",
+            "sleep",
+            "yes",
+            "true",
+            ":",
+            ".",
+            "set",
+            "export",
+            "unset",
+            "local",
+            "umask",
+            "trap",
+            "shift",
+            "shopt",
+            "exec",
+            "exit",
+            "return",
+            "break",
+            "continue",
+            "wait",
+            "test",
+            "[",
+            "[[",
+            "!");
+
+    private static final Pattern ASSIGNMENT = Pattern.compile("\\w+=");
+    private static final Pattern SUBSTITUTION = Pattern.compile("(\\$\\(|=\"?`)(?!\\(|date\\b|hostname\\b|pwd\\b)");
+    private static final int MAX_DEPTH = 30;
+
+    /** What hides a failure. */
+    enum Cause {
+        PIPE,
+        NEXT_COMMAND,
+        BACKGROUND
+    }
+
+    /** What happens if the command that was just read fails, from the least to the most serious. */
+    private enum Risk {
+        NONE,
+        EXITS,
+        CONTINUES
+    }
+
+    private final List<Token> tokens;
+    private final List<Cause> found = new ArrayList<>();
+    private int at;
+    private int depth;
+    private boolean errexit;
+    private boolean pipefail;
+
+    /** The position of the last statement that only the option {@code -e} keeps from hiding a failure. */
+    private int lastGuarded = -1;
+
+    private HiddenFailures(String line) {
+        tokens = ShellScanner.scan(ShellLine.withQuotedAmpersands(line)).stream()
+                .filter(token -> token.kind() != Kind.COMMENT && token.kind() != Kind.REDIRECTION)
+                .toList();
+    }
+
+    /** The first cause in a command that starts a shell with a line. */
+    static Optional<Cause> in(List<String> command) {
+        int index = ShellLine.indexIn(command).orElseThrow();
+        String line = command.get(index);
+        HiddenFailures search = new HiddenFailures(line);
+        search.setOptions(command.subList(0, index));
+        search.pipefail |= line.contains("PIPESTATUS");
+        var unused = search.statements();
+        if (line.contains("$!")
+                || search.tokens.stream().anyMatch(token -> token.is("wait"))
+                || ShellLine.endsInBackground(line)) {
+            search.found.removeIf(Cause.BACKGROUND::equals);
+        }
+        return search.found.stream().findFirst();
+    }
+
+    /** Options that are turned off again stay on here, because that is a deliberate choice. */
+    private void setOptions(List<String> words) {
+        errexit |= words.stream().anyMatch(word -> word.matches("-[a-zA-Z]*e[a-zA-Z]*|errexit"));
+        pipefail |= words.contains("pipefail");
+    }
+
+    /** Reads up to one of these words, and returns the risk of the last statement. */
+    private Risk statements(String... ends) {
+        Risk risk = Risk.NONE;
+        while (at < tokens.size() && !tokens.get(at).is(ends)) {
+            if (tokens.get(at).kind() == Kind.OPERATOR && !tokens.get(at).is("(")) {
+                if (tokens.get(at).is("&") && risk != Risk.NONE) {
+                    found.add(Cause.BACKGROUND);
+                    risk = Risk.NONE;
+                }
+                at++;
+            } else {
+                int start = at;
+                Risk next = statement();
+                if (risk == Risk.CONTINUES && !readsExitCode(tokens.subList(start, at))) {
+                    found.add(Cause.NEXT_COMMAND);
+                }
+                lastGuarded = risk == Risk.EXITS ? Math.max(lastGuarded, start) : lastGuarded;
+                risk = risk == Risk.EXITS ? worse(risk, next) : next;
+            }
+        }
+        return risk;
+    }
+
+    private static boolean readsExitCode(List<Token> statement) {
+        return (statement.size() == 1 && statement.get(0).is("exit"))
+                || (!statement.get(0).is("echo", "printf")
+                        && statement.stream()
+                                .anyMatch(token -> token.text().contains("$?")
+                                        || token.text().contains("PIPESTATUS")));
+    }
+
+    private Risk statement() {
+        int known = found.size();
+        int start = at;
+        boolean handled = false;
+        Risk risk = pipeline();
+        while (skip("&&", "||")) {
+            handled |= tokens.get(at - 1).is("||");
+            // The option -e ignores a failure before &&, also inside a group.
+            if (lastGuarded > start) {
+                found.add(Cause.NEXT_COMMAND);
+            }
+            risk = worse(risk == Risk.NONE ? risk : Risk.CONTINUES, pipeline());
+        }
+        if (handled) {
+            found.subList(known, found.size()).clear();
+        }
+        return handled ? Risk.NONE : risk;
+    }
+
+    private Risk pipeline() {
+        Risk risk = command();
+        while (skip("|", "|&")) {
+            int start = at;
+            Risk next = command();
+            if (risk != Risk.NONE && !pipefail && !CommandWarnings.isQuietGrep(wordsFrom(start))) {
+                found.add(Cause.PIPE);
+            }
+            risk = worse(risk, next) == Risk.NONE ? Risk.NONE : ofFailure();
+        }
+        return risk;
+    }
+
+    private Risk command() {
+        while (at < tokens.size() && tokens.get(at).is("\n")) {
+            at++;
+        }
+        if (depth > MAX_DEPTH) {
+            at = tokens.size();
+        }
+        if (!skip("(", "{", "if", "while", "until", "for", "case")) {
+            return simpleCommand();
+        }
+        depth++;
+        Risk risk =
+                switch (tokens.get(at - 1).text()) {
+                    case "(" -> statements(")") == Risk.NONE ? Risk.NONE : ofFailure();
+                    case "{" -> statements("}");
+                    case "if" -> branches("then", "fi", "elif");
+                    case "case" -> branches(")", "esac", ";;");
+                    default -> loop();
+                };
+        depth--;
+        at = Math.min(at + 1, tokens.size());
+        return risk;
+    }
+
+    private Risk branches(String afterCondition, String end, String nextCondition) {
+        Risk risk = Risk.NONE;
+        do {
+            if (!tokens.get(at - 1).is("else")) {
+                skipCondition(afterCondition, end);
+            }
+            risk = worse(risk, statements(end, nextCondition, "else"));
+        } while (skip(nextCondition, "else"));
+        return risk;
+    }
+
+    private Risk loop() {
+        skipCondition("do", "do");
+        Risk risk = statements("done");
+        if (risk == Risk.CONTINUES) {
+            found.add(Cause.NEXT_COMMAND);
+        }
+        return risk;
+    }
+
+    private void skipCondition(String last, String end) {
+        while (at < tokens.size() && !skip(last) && !tokens.get(at).is(end)) {
+            at++;
+        }
+    }
+
+    private Risk simpleCommand() {
+        int start = at;
+        while (at < tokens.size() && tokens.get(at).kind() != Kind.OPERATOR) {
+            at++;
+        }
+        List<String> words = wordsFrom(start);
+        if (skip("(") && skip(")")) {
+            depth++;
+            var unused = command(); // The body of a function, which does not run here.
+            depth--;
+            return Risk.NONE;
+        }
+        Optional<String> program = words.stream()
+                .filter(word -> !ASSIGNMENT.matcher(word).lookingAt())
+                .findFirst();
+        if (program.equals(Optional.of("set"))) {
+            setOptions(words);
+        }
+        boolean canFail = program.map(name -> !HARMLESS.contains(name))
+                .orElseGet(() -> words.stream().anyMatch(SUBSTITUTION.asPredicate()));
+        return canFail ? ofFailure() : Risk.NONE;
+    }
+
+    private List<String> wordsFrom(int start) {
+        return tokens.subList(start, at).stream().map(Token::unquoted).toList();
+    }
+
+    private Risk ofFailure() {
+        return errexit ? Risk.EXITS : Risk.CONTINUES;
+    }
+
+    private static Risk worse(Risk one, Risk other) {
+        return one.compareTo(other) > 0 ? one : other;
+    }
+
+    private boolean skip(String... texts) {
+        boolean present = at < tokens.size() && tokens.get(at).is(texts);
+        at += present ? 1 : 0;
+        return present;
+    }
+}

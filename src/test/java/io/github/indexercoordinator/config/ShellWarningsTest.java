@@ -1,0 +1,167 @@
+package io.github.indexercoordinator.config;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Shell lines that hide a failure or need Bash, and habits from a crontab that do not work in a job. */
+final class ShellWarningsTest {
+    private final Path folder;
+    private final LoadedConfiguration load;
+
+    ShellWarningsTest(@TempDir Path folder) {
+        this.folder = folder;
+        load = new LoadedConfiguration(folder);
+    }
+
+    /** Each line has a failing step, and really runs: it gets the warning exactly if it then succeeds. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "false | gzip > dump.gz",
+                "cd missing\nfalse\necho done",
+                "true; false; true",
+                "cd missing && ls; echo done",
+                "ls && false && ls",
+                "ls && false | cat && ls",
+                "echo start; false",
+                "A=1; export A\n# step; two\nfalse;",
+                "A=$(false); ls",
+                "set -e; false; ls",
+                "set -e; false | cat",
+                "(false; ls) > log",
+                "{ false; ls; } > log",
+                "(cd missing && ls); ls",
+                "for i in missing .; do ls $i; done",
+                "if true; then false; fi",
+                "if ls | cat; then false; else ls; fi; echo done",
+                "case a in a|b) false;; *) ls;; esac",
+                "case a in a) false; ls;; esac",
+                "false; code=$?; echo done; exit $code",
+                "false; echo $?",
+                "false; exit",
+                "false; exit 0",
+                "false || exit 1; ls",
+                "cd . || exit 1; false | cat",
+                "echo a | false",
+                "false 'a | b' \"c; $(echo \"d; e\")\" \\\n f\\;g",
+                "ls &&\n false",
+                "false <<END\nit's; a | b\nEND",
+                "false & ls",
+                "run() { false; }; run",
+                "{ false; ls; } && ls",
+                "(false; ls) && ls",
+                "false; ls && ls"
+            })
+    void warnsExactlyIfTheFailureIsHidden(String line) throws Exception {
+        for (String shell : List.of("", "shell: bash")) {
+            Configuration configuration = load.of(job(line, shell));
+            Process run = new ProcessBuilder(
+                            requireNonNull(configuration.indexers().get("a")).command())
+                    .directory(folder.toFile())
+                    .start();
+
+            assertThat(configuration.warnings())
+                    .as(shell)
+                    .hasSize(run.waitFor() == 0 ? 1 : 0)
+                    .allMatch(warning -> warning.contains("can hide a failure"));
+        }
+        assertThat(load.of(job(line, "shell: sh")).warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "dump || true; upload",
+                "dump | gzip || alert",
+                "set -euo pipefail\ndump | gzip\nupload",
+                "[ -f stop ] && exit 0; dump",
+                "awk '{a,b}' \"{c,d}\" '$RANDOM' source"
+            })
+    void deliberateLineCausesNoWarning(String line) {
+        assertThat(load.of(job(line, "")).warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "source ./vars && export",
+                "if [[ -d . ]]; then work; fi",
+                "diff <(a) <(b)",
+                "cat <<< text",
+                "rm log.{1,2}",
+                "sleep $((RANDOM % 60)) && work",
+                "a=(1 2) && work",
+                "work \"$${A//a/b}\"",
+                "work $'a'",
+                "[ a == b ] && work",
+                "work &> log",
+                "((1 > 0)) && work"
+            })
+    void bashSyntaxNeedsBash(String line) {
+        assertThat(load.of(job(line, "shell: sh")).warnings())
+                .singleElement()
+                .asString()
+                .contains("Bash");
+        assertThat(load.of(job(line, "") + "\ndefaults: { shell: bash }").warnings())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        curl -sf http://h/cron.php?task=mail&store=2 ¦ ´´                        ¦ command: 'curl -sf "http://h/cron.php?task=mail&store=2"'
+        curl -d a=1&b=2&c=3 h ¦ ´´                                               ¦ a=1\\&b=2\\&c=3
+        www-data php cron.php ¦ ´´                                               ¦ command: 'php cron.php'
+        alice cd /srv && work ¦ ´´                                               ¦ user column
+        work 'a               ¦ ´´                                               ¦ unclosed quote
+        work now              ¦ env: { SHELL: /bin/bash }                        ¦ write shell: bash
+        work                  ¦ env: { CRON_TZ: Asia/Tokyo }⏎schedule: '@hourly' ¦ write scheduleZone: Asia/Tokyo
+        work                  ¦ env: { MAILTO: ops@example.com }                 ¦ to: ops@example.com
+        ./symfony             ¦ env: { HOME: /srv/app }                          ¦ write directory: /srv/app
+        work                  ¦ directory: $APP/web⏎env: { APP: /srv/app }       ¦ write directory: /srv/app/web
+        work                  ¦ directory: ~/app                                 ¦ write directory: ${HOME}/app
+        work                  ¦ envFile: $HOME/.env                              ¦ write envFile: ${HOME}/.env
+        work                  ¦ env: { APP: /srv, LOG: $APP/log }                ¦ write LOG: /srv/log
+        work                  ¦ env: { DAY: $(date +%F) }                        ¦ export DAY=
+        """)
+    void habitFromCronIsCorrected(String line, String keys, String correction) {
+        assertThat(load.of(job(line, keys)).warnings())
+                .singleElement()
+                .asString()
+                .contains(correction);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'bin/call -H 'Accept: text/csv' orders'",
+                "[ -x bin/export ] && bin/export",
+                "bin/call -H 'Accept: text/csv'"
+            })
+    void yamlErrorInALineRecommendsABlock(String line) {
+        assertThat(load.faultsOf("jobs:\n  a:\n    command: " + line))
+                .singleElement()
+                .asString()
+                .contains("command: |");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"${HOME} ", "$(", "( ", "a() ", "if ", "a&", "{a,", "read ", "<<a "})
+    void hugeLineLoads(String part) {
+        assertThat(load.of(job("x " + part.repeat(30_000), ""), Map.of("HOME", "/home"))
+                        .indexers())
+                .containsOnlyKeys("a");
+    }
+
+    private static String job(String line, String keys) {
+        return "jobs:\n  a:\n    command: |-\n" + line.indent(6)
+                + keys.replace('⏎', '\n').indent(4);
+    }
+}
