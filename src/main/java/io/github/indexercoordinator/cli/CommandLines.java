@@ -97,6 +97,10 @@ public final class CommandLines {
                 return Optional.of("run starts a node and takes no job name.\n"
                         + "To run a job now: indexer-coordinator trigger " + first);
             }
+            if (command.getParent() == null && first.equals("import")) {
+                return Optional.of(
+                        "There is no import command.\nTo translate a crontab: indexer-coordinator config import FILE");
+            }
             if (command.getParent() == null && first.equals("stop")) {
                 String job = unmatched.size() > 1 && !unmatched.get(1).startsWith("-") ? unmatched.get(1) : "JOB";
                 return Optional.of("There is no stop command.\nTo stop a job's run: indexer-coordinator cancel " + job);

@@ -1,25 +1,47 @@
 package io.github.indexercoordinator.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationYaml;
 import io.github.indexercoordinator.config.DefaultDirectory;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.config.crontab.CronHost;
+import io.github.indexercoordinator.config.crontab.Crontab;
+import io.github.indexercoordinator.config.crontab.CrontabImport;
+import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.node.doctor.PermissionChecks;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code config check} and {@code config show}. Neither contacts a lock store or a node. */
-@Command(name = "config", description = "Validates or prints the configuration.", synopsisSubcommandLabel = "COMMAND")
+/** The {@code config} commands. None of them contacts a lock store or a node. */
+@Command(
+        name = "config",
+        description = "Validates or prints the configuration, or imports a crontab.",
+        synopsisSubcommandLabel = "COMMAND")
 final class ConfigCommand extends Subcommand {
     private static final int UPCOMING_RUNS = 3;
+    private static final Path STANDARD_INPUT = Path.of("-");
 
     ConfigCommand(CoordinatorCommand root) {
         super(root);
@@ -56,6 +78,58 @@ final class ConfigCommand extends Subcommand {
                 .render()
                 .lines()
                 .toList());
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Translates crontabs to a file for include, prints it, and changes nothing.",
+                "Run it as the crontab's user. Exits with 65 if a line is not valid in a crontab."
+            })
+    int importCrontabs(
+            @Option(
+                            names = "--system",
+                            description = "Lines have a user column. Implied for /etc/crontab and /etc/cron.d.")
+                    boolean system,
+            @Parameters(paramLabel = "FILE", arity = "0..*", description = "Crontabs. Default: standard input.")
+                    @Nullable
+                    List<Path> files)
+            throws CommandFailure {
+        try {
+            List<Crontab.Line> lines = new ArrayList<>();
+            for (Path file : new LinkedHashSet<>(files == null ? List.of(STANDARD_INPUT) : files)) {
+                Path absolute = file.toAbsolutePath().normalize();
+                boolean hasUsers = system || absolute.startsWith("/etc/crontab") || absolute.startsWith("/etc/cron.d");
+                lines.addAll(
+                        Crontab.parse(file.equals(STANDARD_INPUT) ? "stdin" : file.toString(), read(file), hasUsers));
+            }
+            CrontabImport imported =
+                    new CrontabImport(lines, CronHost.local(root.host().environment()));
+            print(imported.yaml());
+            if (commandLine().getOut().checkError()) {
+                throw new CommandFailure(
+                        ExitCode.INTERNAL, "the output is incomplete, because it could not be written");
+            }
+            imported.summary().forEach(this::note);
+            return (lines.stream().anyMatch(line -> line.error().isPresent()) ? ExitCode.PARTIAL : ExitCode.DONE)
+                    .value();
+        } catch (IOException unreadable) {
+            throw new CommandFailure(ExitCode.USAGE, String.valueOf(unreadable.getMessage()));
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        byte[] bytes = file.equals(STANDARD_INPUT)
+                ? System.in.readNBytes(Limits.CONFIGURATION_BYTES + 1)
+                : FileContent.read(file);
+        if (bytes.length > Limits.CONFIGURATION_BYTES) {
+            throw new IOException("the input is larger than 1 MiB; is it a crontab?");
+        }
+        try {
+            return FileContent.decode(bytes);
+        } catch (CharacterCodingException e) {
+            return new String(bytes, UTF_8); // Often only a comment is affected. A damaged entry is not imported.
+        }
     }
 
     private Configuration load(Purpose purpose) throws ConfigurationException {

@@ -71,6 +71,21 @@ class ConfigCommandTest {
                 .isEqualTo(78);
     }
 
+    @Test
+    void importNeedsNoConfigurationAndReportsInvalidLines() throws Exception {
+        Path crontab =
+                Files.writeString(folder.resolve("tab"), "\uFEFF@daily bin/feed\r\n@sometimes dump -phunter2\r\n");
+
+        Spoken result = run("config import " + crontab, "not valid");
+
+        assertThat(result.exitCode()).isEqualTo(65);
+        assertThat(result.out()).contains("    command: bin/feed\n");
+        assertThat(result.err()).contains(crontab + ":2: ", "Jobs: 1.").doesNotContain("hunter2");
+        assertThat(run("config import " + folder.resolve("missing"), "").exitCode())
+                .isEqualTo(64);
+        assertThat(run("import " + crontab, "").err()).contains("config import FILE");
+    }
+
     private Spoken run(String arguments, String yaml) throws IOException {
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
         ConfigurationLoader loader =

@@ -1,0 +1,200 @@
+package io.github.indexercoordinator.config.crontab;
+
+import io.github.indexercoordinator.config.command.ShellScanner;
+import io.github.indexercoordinator.config.command.ShellScanner.Kind;
+import io.github.indexercoordinator.config.command.ShellScanner.Token;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Rewrites a crontab's command for a job. Each step applies only where the program cannot notice a difference. */
+final class CronCommand {
+    private static final Pattern BEFORE_INPUT = Pattern.compile("(?s)(?:[^\\\\%]++|\\\\.?)*+");
+    private static final Pattern DISCARDS_OUTPUT = Pattern.compile("[12&]?>>?\\s*/dev/null");
+    private static final Pattern VARIABLE = Pattern.compile("^~(?=/|$)|\\$(\\w+)|\\$\\{(\\w+)}");
+    private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\w./+@:,-]+");
+    private static final Pattern BEFORE_FLOCK = Pattern.compile("\\w+=.*|(.*/)?(nice|ionice|timeout)|-\\w+|\\d+[smh]?");
+
+    private final Map<String, String> variables;
+    private final String written;
+    private final String writtenInput;
+    private String line;
+    private String directory;
+    private Optional<Flock> flock = Optional.empty();
+
+    /** A call of {@code flock} that the job's lock replaces. */
+    record Flock(String file, boolean waits) {}
+
+    CronCommand(String command, Map<String, String> variables) {
+        this.variables = variables;
+        written = BEFORE_INPUT
+                .matcher(command)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+        writtenInput = command.substring(written.length());
+        line = written.replaceAll("\\\\([%\\\\])", "$1");
+        directory = variables.getOrDefault("HOME", "/");
+        simplifyEnd();
+        moveDirectory();
+        removeFlock();
+    }
+
+    /** The shell line without its input. */
+    String line() {
+        return line;
+    }
+
+    String directory() {
+        return directory;
+    }
+
+    Optional<Flock> flock() {
+        return flock;
+    }
+
+    String shell() {
+        return variables.getOrDefault("SHELL", "");
+    }
+
+    boolean hasInput() {
+        return writtenInput.length() > 1;
+    }
+
+    /** The shell line, with a pipe that supplies the text after the first {@code %}. */
+    String lineWithInput() {
+        if (!hasInput()) {
+            return line;
+        }
+        String input = writtenInput.substring(1).replaceAll("(?<!\\\\)%", "\n").replace("\\%", "%");
+        // Cron decides on the final line break by the last character that is not a backslash.
+        String last = input.replaceFirst("\\\\+\\z", "");
+        input += last.isEmpty() || last.endsWith("\n") ? "" : "\n";
+        boolean compound = tokens().stream().anyMatch(token -> token.kind() == Kind.OPERATOR || token.is("!"));
+        return "printf %b " + quoted(input.replace("\\", "\\\\").replace("\n", "\\n")) + " | "
+                + (compound ? "( " + line + " )" : line);
+    }
+
+    /** The command for a crontab, such that all of it runs on only one server. */
+    String prefixed(String job) {
+        boolean simple = written.matches("\\S*/[\\w./ =:,@+-]*") && !written.matches("\\S*[=$`<>|&;(].*");
+        return "indexer-coordinator exec -q --slot " + job + " -- "
+                + (simple ? written : shell() + " -c " + quoted(written)) + writtenInput;
+    }
+
+    /** Uses no backslash, which cron would interpret. */
+    private static String quoted(String text) {
+        return "'" + text.replace("'", "'\"'\"'") + "'";
+    }
+
+    private List<Token> tokens() {
+        return ShellScanner.scan(line);
+    }
+
+    /** Removes a final comment, a final {@code &}, and redirections that only keep cron from sending mail. */
+    private void simplifyEnd() {
+        List<Token> tokens = tokens();
+        int end = tokens.size();
+        while (end > 0
+                && (tokens.get(end - 1).kind() == Kind.COMMENT
+                        || tokens.get(end - 1).is(";")
+                        || (tokens.get(end - 1).is("&") && !hasInput()))) {
+            end--;
+        }
+        int kept = end;
+        while (kept > 1
+                && (tokens.get(kept - 1).is("2>&1")
+                        || DISCARDS_OUTPUT.matcher(tokens.get(kept - 1).text()).matches())) {
+            kept--;
+        }
+        if (kept > 0
+                && tokens.subList(0, kept).stream()
+                        .noneMatch(token ->
+                                token.kind() == Kind.REDIRECTION && token.text().contains(">"))
+                && (tokens.get(kept - 1).kind() != Kind.OPERATOR
+                        || tokens.get(kept - 1).is(")"))) {
+            end = kept;
+        }
+        line = end == 0 ? "" : line.substring(0, tokens.get(end - 1).end());
+    }
+
+    /** A line that uses the directory's name keeps its {@code cd}, which preserves symbolic links in {@code $PWD}. */
+    private void moveDirectory() {
+        List<Token> tokens = tokens();
+        if (tokens.size() > 3
+                && tokens.get(0).is("cd")
+                && tokens.get(2).is("&&")
+                && !variables.containsKey("CDPATH")
+                && tokens.stream()
+                        .skip(3)
+                        .noneMatch(token ->
+                                token.is(";", "||", "&") || token.text().matches("(?is).*(pwd|\\bcd\\b).*"))) {
+            path(tokens.get(1)).filter(path -> !path.contains("..")).ifPresent(path -> {
+                directory = path;
+                line = line.substring(tokens.get(3).start());
+            });
+        }
+    }
+
+    private void removeFlock() {
+        List<Token> tokens = tokens();
+        int start = 0;
+        for (boolean startsCommand = true;
+                start < tokens.size()
+                        && !(startsCommand && tokens.get(start).text().matches("([\\w/]*/)?flock"));
+                start++) {
+            Token token = tokens.get(start);
+            startsCommand = token.kind() == Kind.OPERATOR
+                    || (startsCommand && BEFORE_FLOCK.matcher(token.text()).matches());
+        }
+        int at = start + 1;
+        boolean waits = true;
+        while (at < tokens.size()
+                && tokens.get(at)
+                        .text()
+                        .matches(
+                                "-[xenoF]+|-[xenoF]*[wE][\\d.]*|--(nonblock(ing)?|nb|exclusive|close|(wait|timeout|conflict-exit-code)(=.*)?)|[\\d.]+")) {
+            waits &= !tokens.get(at).text().matches("-\\w*[nw].*|--[nwt].*");
+            at++;
+        }
+        if (at + 1 >= tokens.size() || !tokens.get(at + 1).isWord()) {
+            return;
+        }
+        Optional<String> file = path(tokens.get(at));
+        String before = line.substring(0, tokens.get(start).start());
+        Token next = tokens.get(at + 1);
+        if (file.isPresent()) {
+            flock = Optional.of(new Flock(file.get(), waits));
+            Optional<String> inner =
+                    before.isEmpty() && tokens.size() == at + 3 ? literal(tokens.get(at + 2)) : Optional.empty();
+            line = next.is("-c", "--command")
+                    ? inner.orElse(before + shell() + " -c" + line.substring(next.end()))
+                    : before + line.substring(next.start());
+        }
+    }
+
+    private Optional<String> path(Token word) {
+        return literal(word)
+                .filter(path -> !path.isBlank() && !path.startsWith("-"))
+                .map(path -> path.startsWith("/") ? path : directory + "/" + path);
+    }
+
+    /** The value of a word, if the crontab's variables determine it. */
+    private Optional<String> literal(Token word) {
+        if (word.text().matches("'[^']*'")) {
+            return Optional.of(word.text().substring(1, word.text().length() - 1));
+        }
+        String text = VARIABLE.matcher(word.text()).replaceAll(found -> {
+            String name = found.group().equals("~") ? "HOME" : found.group().replaceAll("\\W", "");
+            return Matcher.quoteReplacement(Optional.ofNullable(variables.get(name))
+                    .filter(value -> !value.contains("\""))
+                    .orElse("$"));
+        });
+        return text.matches("\"[^\"$`\\\\]*\"")
+                ? Optional.of(text.substring(1, text.length() - 1))
+                : Optional.of(text).filter(PLAIN.asMatchPredicate());
+    }
+}

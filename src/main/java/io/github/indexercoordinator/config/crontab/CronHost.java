@@ -1,0 +1,65 @@
+package io.github.indexercoordinator.config.crontab;
+
+import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.config.host.UntrustedFile;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What an import assumes about the server, because a crontab does not say it.
+ *
+ * @param user who runs the import, and is taken as the owner of a crontab without a user column
+ * @param homes the home directories by user
+ * @param honorsCronTz true for cronie, and false for Debian's cron
+ */
+public record CronHost(String user, Map<String, String> homes, ZoneId zone, boolean honorsCronTz) {
+    /** The user of the packaged service. */
+    static final String NODE_USER = "www-data";
+
+    public static CronHost local(Map<String, String> environment) throws IOException {
+        Map<String, String> homes = new HashMap<>(Map.of(NODE_USER, "/var/www"));
+        UntrustedFile.read(Path.of("/etc/passwd"))
+                .lines()
+                .map(line -> line.split(":", -1))
+                .filter(fields -> fields.length > 5)
+                .forEach(fields -> homes.put(fields[0], fields[5]));
+        String user = System.getProperty("user.name");
+        homes.put(user, environment.getOrDefault("HOME", System.getProperty("user.home")));
+        boolean cronie = Files.exists(Path.of("/etc/pam.d/crond"));
+        return new CronHost(user, homes, Timetable.hostZone(environment), cronie);
+    }
+
+    String userOf(Crontab.Entry entry) {
+        return entry.user().isEmpty() ? user : entry.user();
+    }
+
+    String homeOf(String name) {
+        return homes.getOrDefault(name, "/");
+    }
+
+    /** The variables that cron gives to the command. */
+    Map<String, String> variablesOf(Crontab.Entry entry) {
+        Map<String, String> all =
+                new TreeMap<>(Map.of("SHELL", "/bin/sh", "PATH", "/usr/bin:/bin", "HOME", homeOf(userOf(entry))));
+        all.putAll(entry.variables());
+        all.put("LOGNAME", userOf(entry));
+        return all;
+    }
+
+    ZoneId zoneOf(Crontab.Entry entry) throws UnfitException {
+        String name = entry.variables().getOrDefault("CRON_TZ", "");
+        if (!honorsCronTz || name.isEmpty()) {
+            return zone;
+        }
+        if (!ZoneId.getAvailableZoneIds().contains(name)) {
+            throw new UnfitException("CRON_TZ is not the name of a time zone");
+        }
+        return ZoneId.of(name);
+    }
+}

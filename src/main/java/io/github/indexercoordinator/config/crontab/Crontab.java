@@ -1,0 +1,124 @@
+package io.github.indexercoordinator.config.crontab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads a crontab by the rules of Debian's cron. It also accepts what an editor adds to a copy, such as CRLF. */
+public final class Crontab {
+    private static final Pattern VARIABLE =
+            Pattern.compile("(?s)(['\"]?)([^\\s='\"]++)\\1\\s*+=\\s*+(?:\"([^\"]*+)\"|'([^']*+)'|((?!['\"]).*))");
+    private static final Pattern NICKNAME =
+            Pattern.compile("@(reboot|yearly|annually|monthly|weekly|daily|midnight|hourly)");
+    private static final Pattern ELEMENT =
+            Pattern.compile("(\\*|V-V)(/0*[1-9]\\d{0,8})?|V|V?~V?".replace("V", "(\\d{1,9}|[A-Za-z]{3})"));
+    private static final List<String> FIELDS = List.of("minute", "hour", "day", "month", "weekday");
+    private static final int MAX_COMMAND_BYTES = 998;
+
+    private Crontab() {}
+
+    /**
+     * One line that is not blank. A comment or a variable has neither an entry nor an error.
+     *
+     * @param place the file and the line number
+     */
+    public record Line(String place, String text, Optional<Entry> entry, Optional<String> error) {}
+
+    /**
+     * A scheduled command.
+     *
+     * @param user the user column; empty in a user's crontab
+     * @param command as written, with its {@code %} signs
+     * @param variables those that are set above it
+     */
+    public record Entry(String times, String user, String command, Map<String, String> variables) {}
+
+    public static List<Line> parse(String source, String content, boolean hasUserColumn) {
+        List<Line> lines = new ArrayList<>();
+        Map<String, String> variables = Map.of();
+        int number = 0;
+        for (String written : content.lines().toList()) {
+            number++;
+            String place = source + ":" + number;
+            String text = written.strip();
+            Matcher variable = VARIABLE.matcher(text);
+            try {
+                Optional<Entry> entry = Optional.empty();
+                if (text.isEmpty()) {
+                    continue;
+                } else if (!text.startsWith("#") && variable.matches()) {
+                    variables = new LinkedHashMap<>(variables);
+                    variables.put(variable.group(2), value(variable));
+                } else if (!text.startsWith("#")) {
+                    entry = Optional.of(entry(written.stripLeading(), hasUserColumn, variables));
+                }
+                lines.add(new Line(place, text, entry, Optional.empty()));
+            } catch (UnfitException invalid) {
+                lines.add(new Line(place, text, Optional.empty(), Optional.of(String.valueOf(invalid.getMessage()))));
+            }
+        }
+        return lines;
+    }
+
+    /** Cron also removes trailing spaces inside the quotes, and a second pair of quotes. */
+    private static String value(Matcher variable) {
+        return Stream.of(3, 4, 5)
+                .map(variable::group)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow()
+                .stripTrailing()
+                .replaceFirst("^(['\"])(.*)\\1$", "$2");
+    }
+
+    private static Entry entry(String text, boolean hasUserColumn, Map<String, String> variables)
+            throws UnfitException {
+        int times = text.startsWith("@") ? 1 : FIELDS.size();
+        int columns = times + (hasUserColumn ? 2 : 1);
+        List<String> words = List.of(text.split("[ \\t]+", columns));
+        String command = words.get(words.size() - 1);
+        if (text.substring(0, text.length() - command.length()).contains("\u00a0")) {
+            throw new UnfitException("replace the no-break space (U+00A0) with a space");
+        }
+        if (words.size() < columns
+                || command.isBlank()
+                || command.startsWith("*")
+                || (hasUserColumn && !words.get(times).matches("[\\w.@$-]+"))) {
+            throw new UnfitException(
+                    "expected NAME=value, or five time fields" + (hasUserColumn ? ", a user" : "") + " and a command");
+        }
+        if (times == 1 && !NICKNAME.matcher(words.get(0)).matches()) {
+            throw new UnfitException("cron does not know this @ name; use one such as @daily");
+        }
+        for (int field = 0; times > 1 && field < times; field++) {
+            checkField(field, words.get(field));
+        }
+        if (command.getBytes(UTF_8).length > MAX_COMMAND_BYTES) {
+            throw new UnfitException("cron accepts a command of at most " + MAX_COMMAND_BYTES + " bytes");
+        }
+        return new Entry(
+                String.join(" ", words.subList(0, times)), hasUserColumn ? words.get(times) : "", command, variables);
+    }
+
+    /** Checks each value alone, because cron accepts ranges and dates that never match. */
+    private static void checkField(int index, String field) throws UnfitException {
+        if (!Stream.of(field.split(",", -1)).allMatch(ELEMENT.asMatchPredicate())) {
+            throw new UnfitException(
+                    "the " + FIELDS.get(index) + " is not a value, a range such as 1-5 or a step such as */2");
+        }
+        String[] alone = {"*", "*", "*", "*", "*"};
+        alone[index] = ("*," + field + ",*").replaceAll("/\\d+", "").replaceAll("[-~,]+", ",");
+        var unused = Timetable.parse(String.join(" ", alone), ZoneOffset.UTC);
+    }
+}

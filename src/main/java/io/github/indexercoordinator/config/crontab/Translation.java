@@ -1,0 +1,193 @@
+package io.github.indexercoordinator.config.crontab;
+
+import io.github.indexercoordinator.config.EnvFile;
+import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.config.command.CommandWarnings;
+import io.github.indexercoordinator.config.command.ShellLine;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** What becomes of one crontab entry: a job, a prefixed line, or a line that stays as it is. */
+final class Translation {
+    /** These variables instruct cron itself. A job gets them only if its line names them. */
+    static final Set<String> CRON_SETTINGS =
+            Set.of("MAILTO", "MAILFROM", "CRON_TZ", "RANDOM_DELAY", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING");
+
+    private static final Pattern PER_SERVER = Pattern.compile(
+            "run-parts|anacron|logrotate|sessionclean|(debian-)?sa[12]|e2scrub\\w*|certbot|ntpdate|fstrim|checkarray|updatedb|freshclam|tmpreaper|tmpwatch|systemctl|apt(-get)?|reboot");
+    private static final Pattern ENDS_ON_SUNDAY =
+            Pattern.compile("(?i)[ ,]((?!0+-|sun-)\\w+-(0+|sun)|0*7-\\w+)\\b\\S*$");
+
+    enum Kind {
+        JOB,
+        PREFIXED,
+        UNCHANGED
+    }
+
+    final Crontab.Entry entry;
+    final CronCommand command;
+    final String name;
+    final List<String> notes = new ArrayList<>();
+    final Map<String, Object> keys = new LinkedHashMap<>();
+    final Map<String, String> variables;
+    Kind kind = Kind.JOB;
+    boolean hidesFailures;
+
+    Translation(Crontab.Entry entry, CronHost host, JobNames names) {
+        this.entry = entry;
+        variables = host.variablesOf(entry);
+        command = new CronCommand(entry.command(), Map.copyOf(variables));
+        variables
+                .keySet()
+                .removeIf(variable ->
+                        CRON_SETTINGS.contains(variable) && !entry.command().contains(variable));
+        Optional<String> reasonToStay = reasonToStay();
+        name = reasonToStay.isPresent() ? "" : names.next(command.line());
+        try {
+            if (reasonToStay.isPresent()) {
+                leaveUnchanged(reasonToStay.get());
+            } else {
+                translate(Timetable.parse(entry.times(), host.zoneOf(entry)), host);
+            }
+        } catch (UnfitException times) {
+            leaveUnchanged("Its times cannot be translated: " + times.getMessage());
+        }
+    }
+
+    void leaveUnchanged(String reason) {
+        kind = Kind.UNCHANGED;
+        hidesFailures = false;
+        keys.clear();
+        notes.clear();
+        notes.add("NOT IMPORTED. " + reason + ".");
+    }
+
+    private Optional<String> reasonToStay() {
+        String line = command.line();
+        List<String> words = List.of(line.split("[\\s'\";&|()]+"));
+        List<String> programs = words.stream()
+                .map(word -> word.substring(word.lastIndexOf('/') + 1))
+                .toList();
+        if (entry.times().equals("@reboot") || programs.stream().anyMatch(PER_SERVER.asMatchPredicate())) {
+            return Optional.of(
+                    "It " + (entry.times().equals("@reboot") ? "runs at boot" : "seems to maintain its own server")
+                            + ", so keep it in cron on every server");
+        }
+        if (programs.contains("indexer-coordinator")) {
+            return Optional.of("It already calls the coordinator, so keep it in cron");
+        }
+        if ((entry.command() + variables).matches("(?s).*[\\x00\\x85\\p{Zl}\\p{Zp}\\x{FFFD}].*")) {
+            return Optional.of("The line or a variable is not plain UTF-8 text; convert the file, and import it again");
+        }
+        if (line.isEmpty() || ShellLine.isUnclosed(line)) {
+            return Optional.of("It does not work under cron: "
+                    + (command.hasInput()
+                            ? "the command ends at the first %; write \\% for a percent sign"
+                            : "it is empty, or has an unclosed quote"));
+        }
+        if (entry.user().isEmpty() && !ShellLine.withoutUser(line).equals(line)) {
+            return Optional.of("It seems to have a user column; if so, import this file with --system");
+        }
+        if (ENDS_ON_SUNDAY.matcher(entry.times()).find()) {
+            return Optional.of(
+                    "Versions of cron differ on this range of weekdays; write it in ascending numbers, such as 5-7");
+        }
+        if (ShellLine.endsInBackground(line)
+                || !ShellLine.withQuotedAmpersands(line).equals(line)
+                || (ShellLine.usesPosixShell(words(line))
+                        && !ShellLine.withPosixRedirections(line).equals(line))) {
+            return Optional.of(
+                    "An & moves its work to the background, where a job would kill it. Put quotes around a URL with &,"
+                            + " write >FILE 2>&1 for &>FILE, or add wait, and import it again");
+        }
+        return CommandWarnings.unfitAsJob(words);
+    }
+
+    private void translate(Timetable times, CronHost host) {
+        boolean otherUser = !entry.user().isEmpty() && !entry.user().equals(CronHost.NODE_USER);
+        Optional<String> reason = otherUser
+                ? Optional.of("It runs as " + entry.user() + ", and jobs run as the node's user")
+                : obstacle(times);
+        if (reason.isPresent()) {
+            kind = Kind.PREFIXED;
+            notes.add("STAYS IN CRON. " + reason.get() + ". Replace it with this line on every server:");
+            notes.add("  " + (entry.times() + " " + entry.user()).strip() + " " + command.prefixed(name));
+            keys.put("command", List.of());
+            if (times.differencesFromCron().isEmpty()) {
+                keys.put("expectSchedule", entry.times());
+            }
+        } else {
+            String line = command.lineWithInput();
+            // A single word would run without a shell, which matters for built-in commands.
+            boolean asLine = command.shell().equals("/bin/sh") && (ShellLine.isShellLine(line) || line.contains("/"));
+            keys.put("command", asLine ? line : words(line));
+            keys.put("schedule", entry.times());
+            keys.put("directory", command.directory());
+            describeJob();
+        }
+        if (!times.zone().equals(host.zone())) {
+            keys.put("scheduleZone", times.zone().getId());
+        }
+        checks().hiddenFailure(words(command.line())).ifPresent(warning -> {
+            hidesFailures = true;
+            notes.add("HIDES FAILURES: "
+                    + (kind == Kind.JOB
+                            ? warning
+                            : "only its last command decides the result; in the new line, use bash -eo pipefail -c and &&")
+                    + ".");
+        });
+    }
+
+    /** Why no job would do exactly what the line does. */
+    private Optional<String> obstacle(Timetable times) {
+        if (!command.shell().matches("/[\\w/]*/(ba|da|a|k|z)?sh")) {
+            return Optional.of("Its SHELL has an unknown syntax");
+        }
+        if (!command.directory().startsWith("/")) {
+            return Optional.of("Its HOME is not an absolute path");
+        }
+        if (entry.command().contains("{indexer}")) {
+            return Optional.of("A job would replace {indexer} by its name");
+        }
+        if (command.line().matches("(?s).*\\bflock\\s.*")) {
+            return Optional.of(
+                    "This use of flock has no exact equivalent; give jobs that share its file the same group");
+        }
+        return times.differencesFromCron().stream()
+                .findFirst()
+                .map(difference -> "As a job, it " + difference)
+                .or(() -> variables.entrySet().stream()
+                        .flatMap(variable -> EnvFile.refusal(variable.getKey(), variable.getValue()).stream())
+                        .findFirst()
+                        .map(refusal -> "A job cannot have one of its variables: " + refusal));
+    }
+
+    private void describeJob() {
+        if (command.hasInput()) {
+            notes.add(
+                    "Cron passes the text after % as input, and so does this job. A percent sign is \\% in a crontab.");
+        }
+        command.flock().ifPresent(flock -> {
+            notes.add("The job's lock replaces flock. Any other script that locks " + flock.file()
+                    + " must now use exec.");
+            if (flock.waits()) {
+                keys.put("whenBusy", "queue");
+            }
+        });
+        checks().of(words(command.line())).forEach(warning -> notes.add("Warning: " + warning + "."));
+    }
+
+    private static CommandWarnings checks() {
+        return new CommandWarnings(List.of(0), Optional.empty(), word -> word);
+    }
+
+    private List<String> words(String line) {
+        return List.of(command.shell(), "-c", line);
+    }
+}

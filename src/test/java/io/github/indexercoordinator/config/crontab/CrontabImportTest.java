@@ -1,0 +1,144 @@
+package io.github.indexercoordinator.config.crontab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.OnInterrupt;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The decisions of an import. {@code CrontabImportIT} compares the jobs with the real cron. */
+final class CrontabImportTest {
+    private static final CronHost DEBIAN = new CronHost(
+            "www-data", Map.of("www-data", "/var/www"), ZoneId.of("Europe/Berlin"), /* honorsCronTz= */ false);
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        cd /srv && bin/feed --store=de >/dev/null 2>&1 ¦ feed        ¦ /srv     ¦ bin/feed --store=de
+        cd $APP/a && nice -n 5 php artisan mail:send & ¦ mail_send   ¦ /opt/a   ¦ nice -n 5 php artisan mail:send
+        cd $UNKNOWN && $PHP cron.php # nightly         ¦ cron_job    ¦ /var/www ¦ cd $UNKNOWN && $PHP cron.php
+        cd /srv && dump || alert                       ¦ dump        ¦ /var/www ¦ cd /srv && dump || alert
+        flock -n /tmp/a -c 'dump > ${APP}/\\%F 2>&1'   ¦ dump        ¦ /var/www ¦ dump > ${APP}/%F 2>&1
+        /usr/bin/Send-Report.sh >>log 2>/dev/null      ¦ send_report ¦ /var/www ¦ /usr/bin/Send-Report.sh >>log 2>/dev/null
+        """)
+    void lineBecomesAJobWithCronsDefaults(String command, String name, String directory, String line) throws Exception {
+        String yaml = imported("APP=/opt\nMAILTO=ops\nCRON_TZ=Asia/Tokyo\n0 6 * * * " + command, DEBIAN);
+
+        assertThat(yaml)
+                .contains(
+                        "# 0 6 * * * " + command,
+                        "www-data with the home /var/www",
+                        "CRON_TZ is ignored",
+                        "must stay in cron");
+        assertThat(load(yaml).warnings()).isEmpty();
+        assertThat(load(yaml).indexers().values())
+                .singleElement()
+                .returns(name, IndexerSettings::id)
+                .returns(directory, IndexerSettings::directory)
+                .returns(List.of("/bin/sh", "-c", line), IndexerSettings::command)
+                .returns(Duration.ZERO, IndexerSettings::timeout)
+                .returns(OnInterrupt.FAIL, job -> job.policy().onInterrupt())
+                .returns(DEBIAN.zone(), job -> job.schedule().orElseThrow().zone());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        @reboot warm                                 ¦ at boot
+        9 * * * * /usr/lib/php/sessionclean          ¦ its own server
+        * * * * * sh -c 'php artisan schedule:run'   ¦ is a scheduler
+        * * * * * php artisan queue:work             ¦ systemd service
+        0 0 31 2 * work                              ¦ never runs
+        0 22-2 * * * work                            ¦ runs backwards
+        0 0 * * fri-sun work                         ¦ range of weekdays
+        @daily tar cf $(date +%F) .                  ¦ the first %
+        @daily curl http://h/?a=1&b=2                ¦ quotes around a URL
+        @daily root backup                           ¦ --system
+        @reboot flock /a warm⏎@daily flock /a work   ¦ shares its lock file
+        0 0 */2 * 1 /bin/work                        ¦ 0 0 */2 * 1 indexer-coordinator exec -q --slot work -- /bin/work
+        PATH=$PATH:/opt⏎@daily work 'a' > \\%F%input ¦ -- /bin/sh -c 'work '"'"'a'"'"' > \\%F'%input
+        @daily flock -s /a work                      ¦ This use of flock
+        @daily work {indexer}                        ¦ would replace {indexer}
+        60 * * * * work                              ¦ INVALID at tab:1: the minute "60"
+        5/10 * * * * work                            ¦ INVALID
+        * * * * * * work                             ¦ INVALID
+        export A=b                                   ¦ INVALID
+        """)
+    void otherLineBecomesACommentWithTheReason(String crontab, String reason) throws Exception {
+        String yaml = imported(crontab.replace('⏎', '\n'), DEBIAN);
+
+        assertThat(yaml).contains(reason).contains(crontab.split("⏎"));
+        assertThat(load(yaml).indexers().values()).noneMatch(IndexerSettings::hasCommand);
+    }
+
+    @Test
+    void anotherUsersLineIsPrefixedAndSharesTheGroupOfItsLockFile() throws Exception {
+        String crontab = "15 4 * * * root flock /run/db.lock dump | gzip\n@daily www-data flock /run/db.lock dump";
+
+        String yaml = String.join(
+                "\n", new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ true), DEBIAN).yaml());
+
+        assertThat(yaml)
+                .contains(
+                        "15 4 * * * root indexer-coordinator exec -q --slot dump -- /bin/sh -c 'flock",
+                        "HIDES FAILURES");
+        assertThat(load(yaml).warnings()).isEmpty();
+        assertThat(load(yaml).indexers().values())
+                .map(job -> job.id()
+                        + job.groups()
+                        + job.hasCommand()
+                        + job.whenBusy()
+                        + job.policy().expectSchedules().size())
+                .containsExactly("dump[db_lock]falseSKIP1", "dump_2[db_lock]trueQUEUE0");
+    }
+
+    @Test
+    void cronieHonorsItsZoneVariable() {
+        CronHost cronie = new CronHost(DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* honorsCronTz= */ true);
+
+        assertThat(imported("CRON_TZ=Asia/Tokyo\n@daily work", cronie)).contains("    scheduleZone: Asia/Tokyo");
+    }
+
+    @Test
+    void anyTextGivesAValidFileWithAtMostOneJob() throws Exception {
+        String[] parts =
+                "cd ,flock ,-c ,/a ,a,&& ,&,;,|,',\",\\,%,${,},$(,),#, ,\t,>/dev/null,: ,if ,\u2028  b: {},\u0001,ü,~,null,<<"
+                        .split(",");
+        Random random = new Random(1);
+        for (int round = 0; round < 300; round++) {
+            String text = random.ints(1 + random.nextInt(7), 0, parts.length)
+                    .mapToObj(index -> parts[index])
+                    .collect(Collectors.joining());
+
+            assertThat(load(imported("# %1$s\nA=%1$s\n@daily %1$s".formatted(text), DEBIAN))
+                            .indexers())
+                    .as(text)
+                    .hasSizeLessThan(2);
+        }
+    }
+
+    private static String imported(String crontab, CronHost host) {
+        return String.join(
+                "\n", new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ false), host).yaml());
+    }
+
+    private Configuration load(String yaml) throws Exception {
+        Files.writeString(folder.resolve("cron.yaml"), yaml);
+        Path main = Files.writeString(folder.resolve("c.yaml"), "include: cron.yaml\ndefaults: { shell: bash }");
+        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(main);
+    }
+}
