@@ -87,8 +87,10 @@ groups:
           description: "Read its output: indexer-coordinator status {{ $labels.indexer }}. To stop it: indexer-coordinator cancel {{ $labels.indexer }}"
 
       - alert: IndexerNoSuccess
-        # Adjust: one day. It must exceed your longest schedule interval.
-        expr: time() - max by (indexer) (indexer_last_success_timestamp_seconds) > 86400
+        # Adjust: one day, in both lines. It must exceed your longest schedule interval.
+        expr: >-
+          time() - max by (indexer) (indexer_last_success_timestamp_seconds) > 86400
+          unless max by (indexer) (max_over_time(indexer_disabled[1d])) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -100,6 +102,7 @@ groups:
         expr: >-
           sum by (indexer) (indexer_run_seconds_count) > 0
           unless max by (indexer) (indexer_last_success_timestamp_seconds)
+          unless max by (indexer) (max_over_time(indexer_disabled[1d])) == 1
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -104,3 +104,20 @@ tests:
       - expr: count(ALERTS{alertname="IndexerProblem",alertstate="firing"}) or vector(0)
         eval_time: 25m
         exp_samples: [{ labels: '{}', value: 1 }]
+  - interval: 5m
+    name: a disabled job needs no success until a day after it is enabled
+    input_series:
+      - { series: 'indexer_disabled{indexer="price",instance="web1"}', values: '1x24 0x320' }
+      - { series: 'indexer_disabled{indexer="stock",instance="web1"}', values: '1x24 0x320' }
+      - { series: 'indexer_last_success_timestamp_seconds{indexer="price",instance="web1"}', values: '-90000x340' }
+      - { series: 'indexer_run_seconds_count{indexer="stock",outcome="failed",instance="web1"}', values: '1x340' }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"IndexerNoSuccess|IndexerNeverSucceeded",alertstate="firing"}) or vector(0)
+        eval_time: 1h
+        exp_samples: [{ labels: '{}', value: 0 }]
+      - expr: count(ALERTS{alertname=~"IndexerNoSuccess|IndexerNeverSucceeded",alertstate="firing"}) or vector(0)
+        eval_time: 25h
+        exp_samples: [{ labels: '{}', value: 0 }]
+      - expr: count(ALERTS{alertname=~"IndexerNoSuccess|IndexerNeverSucceeded",alertstate="firing"}) or vector(0)
+        eval_time: 27h
+        exp_samples: [{ labels: '{}', value: 2 }]

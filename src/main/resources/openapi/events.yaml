@@ -120,7 +120,9 @@ SkippedEvent:
   required: [event, reason, intoRunMs]
   properties:
     event: { type: string, const: skipped }
-    reason: { type: string, description: "held, duplicate, paused, draining, unavailable, given-up or not-eligible." }
+    reason:
+      type: string
+      description: held, duplicate, paused, disabled, draining, unavailable, given-up or not-eligible.
     intoRunMs: { type: [integer, "null"], format: int64 }
 
 QueuedEvent:

@@ -166,6 +166,7 @@ LastRun:
     outcome: { type: [string, "null"], description: Null while the run is in progress or if its node died. }
     detail: { type: [string, "null"] }
     endedAt: { type: [string, "null"], format: date-time }
+    durationMs: { type: [integer, "null"], format: int64, description: As in the released event. Null if unknown. }
     failures: { type: integer, format: int64, description: The number of consecutive failures. }
     failingSince: { type: [string, "null"], format: date-time }
     error: { type: [string, "null"], description: The output line that explains the failure. Requires the token. }
@@ -204,6 +205,9 @@ JobInfo:
     indexer: { type: string }
     reindexes: { type: array, items: { type: string } }
     nextScheduledAt: { type: [string, "null"], format: date-time }
+    nextExpectedAt: { type: [string, "null"], format: date-time, description: The next time of expectSchedule. }
+    enabled: { type: boolean, description: A disabled job has no next times. }
+    description: { type: [string, "null"], description: Plain text. }
     backlog: { type: integer, format: int64, description: Unprocessed entries in the Magento changelog. }
     backlogFaults: { type: array, items: { type: string } }
 
@@ -441,6 +445,12 @@ JobOverview:
     whenBusy: { type: string }
     schedule: { oneOf: [{ $ref: "#/components/schemas/Schedule" }, { type: "null" }] }
     expectSchedule: { oneOf: [{ $ref: "#/components/schemas/Schedule" }, { type: "null" }] }
+    schedules: { type: array, items: { $ref: "#/components/schemas/Schedule" } }
+    expectSchedules: { type: array, items: { $ref: "#/components/schemas/Schedule" } }
+    nextScheduledAt: { type: [string, "null"], format: date-time }
+    nextExpectedAt: { type: [string, "null"], format: date-time, description: The next time of expectSchedule. }
+    enabled: { type: boolean, description: A disabled job has no next times. }
+    description: { type: [string, "null"], description: Plain text. }
     expectEveryMs: { type: [integer, "null"], format: int64 }
     after: { type: array, items: { type: string } }
     timeoutMs: { type: integer, format: int64 }

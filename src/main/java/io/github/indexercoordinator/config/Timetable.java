@@ -45,6 +45,11 @@ public record Timetable(List<Schedule> schedules) {
                 .toList();
     }
 
+    /** The times at which nodes start the job. Empty while it is disabled. */
+    public static Optional<Timetable> activeOf(IndexerSettings job) {
+        return of(job).filter(times -> job.policy().enabled());
+    }
+
     /** The first time after this moment. */
     public Instant next(Instant after) {
         return schedules.stream()

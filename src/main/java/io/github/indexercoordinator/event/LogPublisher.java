@@ -71,7 +71,7 @@ public final class LogPublisher implements EventPublisher {
         if (event instanceof Skipped skip) {
             return switch (skip.reason()) {
                 case UNAVAILABLE -> Level.WARN;
-                case HELD, DUPLICATE, PAUSED, DRAINING, GIVEN_UP, NOT_ELIGIBLE -> Level.INFO;
+                case HELD, DUPLICATE, PAUSED, DISABLED, DRAINING, GIVEN_UP, NOT_ELIGIBLE -> Level.INFO;
             };
         }
         boolean degraded = event instanceof LockLost

@@ -17,12 +17,14 @@ public enum SkipReason {
     /** Every node that started the run has died. */
     GIVEN_UP,
     /** This node is outside the job's {@code nodes} or lacks its handler, and the trigger was not stored. */
-    NOT_ELIGIBLE;
+    NOT_ELIGIBLE,
+    /** The job has {@code enabled: false}. */
+    DISABLED;
 
     /** Whether skipping was the intended result. Otherwise the trigger is lost unless another node accepts it. */
     public boolean deliberate() {
         return switch (this) {
-            case HELD, DUPLICATE, PAUSED -> true;
+            case HELD, DUPLICATE, PAUSED, DISABLED -> true;
             case DRAINING, UNAVAILABLE, GIVEN_UP, NOT_ELIGIBLE -> false;
         };
     }

@@ -335,7 +335,7 @@ public final class Exec {
                         ? Settlement.ofSlotRun(ended, outcome, order.target().dependents())
                                 .change()
                         : ledger -> ledger.ended(ended, /* completed= */ false);
-                storeResult = () -> work.release(ended, change, events.announcement(ended, event));
+                storeResult = () -> work.release(ended, worked, change, events.announcement(ended, event));
                 workload.happened(event);
                 if (ranSlot) {
                     workload.slotRunEnded(outcome.succeeded());

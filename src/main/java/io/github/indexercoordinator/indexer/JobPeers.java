@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * What a job needs to know about the other jobs on its node and the other nodes of the fleet. Thread-safe.
  *
- * @param dependentsOf the jobs that currently name a job, or {@code index:NAME}, in {@code after}
+ * @param dependentsOf the enabled jobs that currently name a job, or {@code index:NAME}, in {@code after}
  * @param liveNodes reads the nodes that are up; fails if they are unknown
  * @param recentNodes the nodes that were up at the last health check, without a read
  * @param nodesWithAllStores those of them that reported no lock store as down
@@ -66,7 +66,7 @@ public record JobPeers(
 
     static List<String> dependents(Configuration configuration, String upstream) {
         return configuration.indexers().values().stream()
-                .filter(job -> job.policy().after().contains(upstream))
+                .filter(job -> job.policy().enabled() && job.policy().after().contains(upstream))
                 .map(IndexerSettings::id)
                 .toList();
     }

@@ -132,7 +132,9 @@ public final class JobWorker {
      * @param reply called once, with the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event
      */
     public void trigger(Trigger trigger, Consumer<JsonObject> reply) {
-        if (eligible()) {
+        if (!newestSettings().policy().enabled()) {
+            triggers.reject(trigger, SkipReason.DISABLED, reply);
+        } else if (eligible()) {
             accept(trigger, reply);
         } else if (trigger.broadcast()) {
             triggers.reject(trigger, SkipReason.NOT_ELIGIBLE, reply);
@@ -576,7 +578,7 @@ public final class JobWorker {
     }
 
     private boolean eligible() {
-        return resources.profile().mayRun(newestSettings());
+        return newestSettings().policy().enabled() && resources.profile().mayRun(newestSettings());
     }
 
     private boolean pinned() {

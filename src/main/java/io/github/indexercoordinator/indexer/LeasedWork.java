@@ -15,6 +15,7 @@ import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockTerms;
+import io.github.indexercoordinator.lock.MeasuredDuration;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -202,8 +203,11 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /** Records the result and releases the locks, as {@link Lease#release} does. Call it after {@link #finish}. */
-    Future<Boolean> release(LastRun ended, UnaryOperator<Ledger> recordResult, LockEvent event) {
-        return lease.release(ledger -> recordChildren(recordResult.apply(ledger), ended), event)
+    Future<Boolean> release(LastRun ended, Duration took, UnaryOperator<Ledger> recordResult, LockEvent event) {
+        return lease.release(
+                        ledger ->
+                                MeasuredDuration.record(recordChildren(recordResult.apply(ledger), ended), ended, took),
+                        event)
                 .andThen(written -> released = written.succeeded());
     }
 

@@ -47,7 +47,8 @@ final class PlacementRule implements Race.Rule {
                 resources.remember(),
                 job.policy().onInterrupt() == OnInterrupt.FAIL);
         this.job = job;
-        eligible = resources.profile().mayRun(job);
+        // A disabled job has no eligible node, so its pending run stays stored.
+        eligible = job.policy().enabled() && resources.profile().mayRun(job);
         handlerStillRunning = () -> resources.hasRunningHandler(job.id());
         this.peers = resources.peers();
         boolean hasFallback = resources.stores().haveOptionalFallback();

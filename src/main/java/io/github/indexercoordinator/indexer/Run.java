@@ -359,7 +359,7 @@ final class Run implements Lease.Listener {
         Settlement settlement =
                 settle(ended, outcome).with(indexes, ended, resources.peers().dependentsOf());
         CoordinatorEvent event = settlement.addTo(released);
-        return work.release(ended, settlement.change(), events.announcement(run(), event))
+        return work.release(ended, worked, settlement.change(), events.announcement(run(), event))
                 .compose(announced -> {
                     resources.publisher().publish(event, announced);
                     return Future.succeededFuture();

@@ -118,6 +118,7 @@ final class Node implements StoreHealth.Listener {
             metrics.showStore(store.name(), () -> !stores.health().isDown(store.name()));
         }
         magento.showBacklogs(metrics, live);
+        metrics.setDisabled(live.jobs().values());
 
         Supplier<TriggerRouter> routers =
                 () -> new TriggerRouter(vertx.eventBus(), DECISION_TIMEOUT, metrics.and(traces));
@@ -145,6 +146,7 @@ final class Node implements StoreHealth.Listener {
         live.onChange(next -> {
             stores.ledgers().invalidateAll(); // Also drops the entries of removed jobs.
             metrics.setJobs(heartbeatIntervals());
+            metrics.setDisabled(live.jobs().values());
             profile.unusedHandlers(next).forEach(LOG::warn);
             readPastSuccesses();
         });

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
-import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.trigger.SlotWatch.Sight;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,7 @@ public final class SchedulePoller {
     private Map<ScheduledJob, SlotWatch> watches = Map.of();
     private Instant lastPoll;
 
-    private record ScheduledJob(String id, Schedule schedule) {}
+    private record ScheduledJob(String id, Timetable schedule) {}
 
     /** @param start slots up to and including this time are not triggered */
     public SchedulePoller(LiveConfiguration live, Consumer<Trigger> triggers, Instant start) {
@@ -49,7 +49,7 @@ public final class SchedulePoller {
     private void updateWatches() {
         Map<ScheduledJob, SlotWatch> current = new LinkedHashMap<>();
         for (IndexerSettings settings : live.jobs().values()) {
-            settings.schedule().ifPresent(schedule -> {
+            Timetable.activeOf(settings).ifPresent(schedule -> {
                 ScheduledJob job = new ScheduledJob(settings.id(), schedule);
                 SlotWatch watch = watches.get(job);
                 current.put(job, watch == null ? new SlotWatch(schedule, lastPoll) : watch);

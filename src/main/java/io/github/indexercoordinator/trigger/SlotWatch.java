@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.trigger;
 
-import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,12 +13,12 @@ final class SlotWatch {
     /** A slot that is found this late was slept through: to begin its run now could surprise whoever chose the time. */
     static final Duration LATEST = Duration.ofMinutes(1);
 
-    private final Schedule schedule;
+    private final Timetable schedule;
     private Instant due;
     private Instant seen;
 
     /** Watches from a moment on: a slot of that very moment is past. */
-    SlotWatch(Schedule schedule, Instant from) {
+    SlotWatch(Timetable schedule, Instant from) {
         this.schedule = schedule;
         due = schedule.next(from);
         seen = from;

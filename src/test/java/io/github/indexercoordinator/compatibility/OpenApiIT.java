@@ -7,7 +7,9 @@ import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.SampleEvents;
+import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.pointer.JsonPointer;
 import io.vertx.json.schema.Draft;
@@ -19,6 +21,8 @@ import io.vertx.json.schema.Validator;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -116,6 +120,52 @@ final class OpenApiIT {
             eventually("the failure is a problem", () -> node.problems().contains("exec-failed deployment"));
             assertThat(node.get("/api/history").encode()).contains("\"scope\":\"all\"");
             checkRoutes(node);
+        }
+    }
+
+    @Test
+    void jobSettingsAndDurationsAgreeOnAllInterfaces(@TempDir Path folder) throws Exception {
+        String jobs = """
+                jobs:
+                  old: { command: ["true"], enabled: false, description: Old export, schedule: ["* * * * *", "0 6 * * *"] }
+                  feed: { command: ["true"], expectSchedule: ["0 0 29 2 *", "0 * * * *"] }
+                """;
+        try (TestStores stores = new TestStores();
+                JarNode node = new JarNode("web1", folder, stores.yaml(Setup.REDIS) + jobs)) {
+            node.start(Release.CURRENT_JAR);
+            document = node.get("/api/openapi.json");
+            node.trigger("feed", "first");
+            node.awaitDone("feed", "first");
+            long millis = node.get("/api/history?limit=1&indexer=feed")
+                    .getJsonArray("events")
+                    .getJsonObject(0)
+                    .getLong("durationMs");
+            assertThat(node.command("status", "feed")).contains("took " + TimeText.fine(Duration.ofMillis(millis)));
+
+            assertThat(node.trigger("old", "first").getString("reason")).isEqualTo("disabled");
+            try (CoordinatorProcess trigger =
+                    CoordinatorProcess.start(folder, "-c", "web1.yaml", "trigger", "--wait", "old")) {
+                assertThat(trigger.exitCode()).isEqualTo(75);
+                assertThat(trigger.out()).contains("skipped: disabled");
+            }
+            assertThat(node.command("status", "old"))
+                    .containsPattern("old +disabled")
+                    .contains("old: Old export");
+            assertThat(node.http("GET", "/metrics", "").body())
+                    .contains("indexer_disabled{indexer=\"old\"} 1")
+                    .doesNotContain("indexer_disabled{indexer=\"feed\"}");
+            for (String path : List.of("/api/status", "/api/overview", "/api/indexers")) {
+                check(node, "GET", path);
+                JsonArray all = node.get(path).getJsonArray("indexers");
+                assertThat(all.getJsonObject(0).getMap())
+                        .containsEntry("enabled", false)
+                        .containsEntry("description", "Old export")
+                        .containsEntry("nextScheduledAt", null);
+                assertThat(all.getJsonObject(1).getInstant("nextExpectedAt"))
+                        .isBefore(Instant.now().plusSeconds(3601));
+            }
+            JsonObject old = node.get("/api/overview").getJsonArray("indexers").getJsonObject(0);
+            assertThat(old.getJsonArray("schedules")).hasSize(2).startsWith(old.getJsonObject("schedule"));
         }
     }
 

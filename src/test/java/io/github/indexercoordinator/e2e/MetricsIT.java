@@ -85,6 +85,7 @@ final class MetricsIT {
         for (String file : List.of("conf/prometheus-rules.yml", "conf/grafana-dashboard.json")) {
             Set<String> unknown = names(Files.readString(Path.of(file)));
             unknown.remove("indexer_backlog"); // needs a shop, so MagentoIT checks it
+            unknown.remove("indexer_disabled"); // needs a disabled job, so OpenApiIT checks it
             unknown.removeIf(name -> scrape.contains("\n" + name + "{") || scrape.contains("\n" + name + " "));
             assertEquals(List.of(), List.copyOf(unknown), file);
         }

@@ -4,6 +4,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
@@ -68,14 +70,17 @@ final class ReindexIT {
 
     @CanIgnoreReturnValue
     private Node startNode() throws Exception {
-        MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", shop.root(), false);
-        Node node = Node.withProcesses(
-                new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> "web1", installations)
-                        .load(shop.root().resolve("node.yaml")));
+        Node node = Node.withProcesses(load());
         nodes.add(node);
         node.deploy();
         node.awaitReady();
         return node;
+    }
+
+    private Configuration load() throws ConfigurationException {
+        MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", shop.root(), false);
+        return new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> "web1", installations)
+                .load(shop.root().resolve("node.yaml"));
     }
 
     private void reconfigure(String from, String to) throws IOException {
@@ -230,6 +235,8 @@ final class ReindexIT {
         shop.setStatus(SEARCH, "valid");
         run(0, "pause " + SEARCH);
         assertThat(run(75, "reindex " + PRICE)).contains("resume " + SEARCH);
+        reconfigure(GRID + ": {}", GRID + ": { enabled: false }");
+        assertThat(run(75, "reindex " + GRID)).contains("disabled: " + GRID);
         reconfigure("indexCron: true", "indexCron: false");
         assertThat(run(78, "reindex " + PRICE)).contains("magento.indexCron");
 
@@ -253,5 +260,23 @@ final class ReindexIT {
             assertThat(exec.exitCode()).isZero();
         }
         eventually("it is rebuilt", () -> rebuilds().equals(List.of(GRID)));
+    }
+
+    @Test
+    void waitEndsWhenAReloadDisablesTheQueuedJob() throws Exception {
+        reconfigure("node: web1", "node: web1\nmaxRuns: 1");
+        Files.writeString(shop.root().resolve("nightly"), "exec tail -f nightly");
+        Node node = startNode();
+        node.request("nightly", "night");
+        try (CoordinatorProcess reindex = start("reindex " + GRID)) {
+            node.events().first("queued", GRID);
+            reconfigure(GRID + ": {}", GRID + ": { enabled: false }");
+            node.reloader().reload(named -> load());
+
+            assertThat(reindex.exitCode()).as(reindex::err).isEqualTo(75);
+            assertThat(reindex.err()).contains(GRID + " has been disabled").doesNotContain("pause");
+        } finally {
+            run(0, "cancel nightly");
+        }
     }
 }

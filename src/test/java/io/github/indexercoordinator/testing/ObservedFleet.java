@@ -35,7 +35,7 @@ public final class ObservedFleet {
 
     private final VirtualFleet fleet;
     private final LiveConfiguration live;
-    private final String yaml;
+    private String yaml;
     private final Duration pollInterval;
     private final ForgetfulRecordStore recordStore;
     private final SharedRecords records;
@@ -68,6 +68,15 @@ public final class ObservedFleet {
     public void startNode(String node) throws Exception {
         fleet.start(yaml, node);
         monitors.put(node, newMonitor(node));
+    }
+
+    public void reload(String changed) throws Exception {
+        yaml = changed;
+        fleet.reload(changed);
+        live.replace(fleet.configuration("web1"));
+        for (Map.Entry<String, VirtualMonitor> monitor : monitors.entrySet()) {
+            monitor.getValue().reload(fleet.configuration(monitor.getKey()));
+        }
     }
 
     /** Erases locks, ledgers and records, without an outage. */

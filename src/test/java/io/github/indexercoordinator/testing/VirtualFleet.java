@@ -32,6 +32,7 @@ import io.micrometer.core.instrument.Timer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,11 +87,23 @@ public final class VirtualFleet {
     }
 
     public void start(String yaml, String... names) throws Exception {
-        Path file = Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\n" + yaml);
+        Path file = write(yaml);
         for (String name : names) {
             nodes.put(name, new VirtualNode(load(file, name)));
         }
         advanceSeconds(1);
+    }
+
+    /** Changes the settings of the existing jobs on all nodes. */
+    public void reload(String yaml) throws Exception {
+        Path file = write(yaml);
+        for (Map.Entry<String, VirtualNode> node : nodes.entrySet()) {
+            node.getValue().reload(load(file, node.getKey()));
+        }
+    }
+
+    private Path write(String yaml) throws IOException {
+        return Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\n" + yaml);
     }
 
     /** The configuration of the last {@link #start}, as a process with this node name loads it. */
@@ -198,21 +211,31 @@ public final class VirtualFleet {
     private final class VirtualNode implements Timers {
         private final Map<String, JobWorker> jobs = new LinkedHashMap<>();
 
+        private final LiveConfiguration live;
+        private final FollowUpLoop followUps;
+
         VirtualNode(Configuration configuration) {
+            live = new LiveConfiguration(configuration);
             RunResources resources = resources(configuration);
             configuration
                     .indexers()
                     .forEach((id, settings) -> jobs.put(id, new JobWorker(settings, resources, this, Runnable::run)));
             jobs.values().forEach(JobWorker::start);
-            new FollowUpLoop(
-                            NodeProfile.withoutHandlers(configuration.node()),
-                            new LedgerCache(operations(), time),
-                            operations(),
-                            trigger -> job(trigger.job()).trigger(trigger, decision -> {}),
-                            this,
-                            wallClock,
-                            Duration.ofSeconds(1))
-                    .watch(configuration);
+            followUps = new FollowUpLoop(
+                    NodeProfile.withoutHandlers(configuration.node()),
+                    new LedgerCache(operations(), time),
+                    operations(),
+                    trigger -> job(trigger.job()).trigger(trigger, decision -> {}),
+                    this,
+                    wallClock,
+                    Duration.ofSeconds(1));
+            followUps.watch(configuration);
+        }
+
+        void reload(Configuration next) {
+            next.indexers().forEach((id, settings) -> job(id).reconfigure(settings));
+            live.replace(next);
+            followUps.watch(next);
         }
 
         JobWorker job(String id) {
@@ -254,11 +277,7 @@ public final class VirtualFleet {
                     new Redactor(),
                     Optional.empty(),
                     plans.apply(configuration),
-                    JobPeers.of(
-                            new LiveConfiguration(configuration),
-                            () -> Future.succeededFuture(profiles()),
-                            VirtualFleet.this::profiles,
-                            List::of));
+                    JobPeers.of(live, () -> Future.succeededFuture(profiles()), VirtualFleet.this::profiles, List::of));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.testing;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 /** One node's heartbeats, health rules and notifier in a {@link VirtualFleet}. */
 public final class VirtualMonitor {
     private final VirtualFleet fleet;
+    private final LiveConfiguration live;
     private final Duration interval;
     private final PollerBridge monitor;
     private final RecordingNotifier notifier;
@@ -39,6 +41,7 @@ public final class VirtualMonitor {
             Duration interval,
             Consumer<String> target) {
         this.fleet = fleet;
+        this.live = live;
         this.interval = interval;
         String name = live.current().node();
         monitor = poller(live, fleet.operations(), records, fleet.time(), fleet.wallClock());
@@ -82,6 +85,10 @@ public final class VirtualMonitor {
             notifier.update(report());
             fleet.time().after(interval, this::pollRegularly);
         }
+    }
+
+    void reload(Configuration next) {
+        live.replace(next);
     }
 
     HealthReport report() {

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.trigger.SlotWatch.Sight;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class SlotWatchTest {
 
     @Test
     void aSlotComesOnce() throws Exception {
-        SlotWatch watch = new SlotWatch(schedule("*/10 * * * *", "UTC"), START);
+        SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("*/10 * * * *", "UTC"))), START);
         assertEquals(Optional.empty(), watch.look(START));
         assertEquals(Optional.empty(), watch.look(START.plusMillis(29_999)));
         assertEquals(Optional.of(new Sight.Come(START.plusSeconds(30))), watch.look(START.plusSeconds(30)));
@@ -38,7 +39,7 @@ final class SlotWatchTest {
     @Test
     void aSlotOfTheStartIsPast() throws Exception {
         Instant slot = START.plusSeconds(30);
-        SlotWatch watch = new SlotWatch(schedule("*/10 * * * *", "UTC"), slot);
+        SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("*/10 * * * *", "UTC"))), slot);
         assertEquals(Optional.empty(), watch.look(slot));
         Instant next = slot.plus(Duration.ofMinutes(10));
         assertEquals(Optional.of(new Sight.Come(next)), watch.look(next));
@@ -46,7 +47,7 @@ final class SlotWatchTest {
 
     @Test
     void whoWakesLateTakesTheLastSlotOnly() throws Exception {
-        SlotWatch watch = new SlotWatch(schedule("* * * * *", "UTC"), START);
+        SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("* * * * *", "UTC"))), START);
         Instant late = Instant.parse("2026-11-30T05:00:20Z");
         assertEquals(Optional.of(new Sight.Come(Instant.parse("2026-11-30T05:00:00Z"))), watch.look(late));
         assertEquals(Optional.empty(), watch.look(late));
@@ -54,7 +55,7 @@ final class SlotWatchTest {
 
     @Test
     void whatWasSleptThroughIsNotMadeUpFor() throws Exception {
-        SlotWatch watch = new SlotWatch(schedule("10 2 * * *", "UTC"), START);
+        SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("10 2 * * *", "UTC"))), START);
         Instant slot = START.plusSeconds(30);
         assertEquals(Optional.of(new Sight.Missed(slot)), watch.look(slot.plus(SlotWatch.LATEST)));
         assertEquals(Optional.empty(), watch.look(slot.plus(Duration.ofHours(1))));
@@ -64,7 +65,7 @@ final class SlotWatchTest {
 
     @Test
     void aClockSetBackBringsTheSlotAgain() throws Exception {
-        SlotWatch watch = new SlotWatch(schedule("*/10 * * * *", "UTC"), START);
+        SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("*/10 * * * *", "UTC"))), START);
         assertEquals(Optional.of(new Sight.Come(START.plusSeconds(30))), watch.look(START.plusSeconds(31)));
         assertEquals(Optional.empty(), watch.look(START));
         assertEquals(Optional.of(new Sight.Come(START.plusSeconds(30))), watch.look(START.plusSeconds(30)));
@@ -84,7 +85,7 @@ final class SlotWatchTest {
     }
 
     private static void watch(Schedule schedule, Instant from, Duration skew, Map<String, Integer> asked) {
-        SlotWatch watch = new SlotWatch(schedule, from.plus(skew));
+        SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule)), from.plus(skew));
         for (int second = 0; second < 2 * 3600; second++) {
             if (watch.look(from.plus(skew).plusSeconds(second)).orElse(null) instanceof Sight.Come come) {
                 asked.merge(new TriggerSlot(Duration.ofMinutes(1)).id(come.slot()), 1, Integer::sum);

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
@@ -75,6 +76,13 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
         if (fleet.nodes().isEmpty() || !scope.jobs().stream().allMatch(fleet::canStart)) {
             throw refusal(ExitCode.UNAVAILABLE, "a lock store that the indexers need is unavailable");
         }
+        refuse(
+                fleet.jobs().stream()
+                        .filter(job -> !job.settings().policy().enabled()
+                                || DisabledMark.isSet(job.lock().ledger()))
+                        .map(JobStatus::name),
+                ExitCode.HELD,
+                "disabled: %s; remove enabled: false and reload the nodes");
         refuse(
                 fleet.jobs().stream()
                         .filter(job -> job.lock().remainingPause().isPresent())

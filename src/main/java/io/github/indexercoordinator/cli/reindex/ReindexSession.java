@@ -9,6 +9,7 @@ import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.client.TriggerRequest;
 import io.github.indexercoordinator.cli.trigger.Verdict;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
@@ -48,6 +49,7 @@ public final class ReindexSession {
 
     private final Map<String, Integer> completedRuns = new HashMap<>();
     private boolean unreadable;
+    private boolean disabled;
 
     /** @param triggers sends a trigger, and completes with the result for each of its jobs */
     public ReindexSession(
@@ -135,6 +137,9 @@ public final class ReindexSession {
             if (locks.stream().anyMatch(lock -> lock.holder().isPresent())) {
                 continue;
             }
+            if (DisabledMark.isSet(locks.get(0).ledger())) {
+                return failAsDisabled(job.id());
+            }
             if (locks.stream().anyMatch(lock -> lock.remainingPause().isPresent())) {
                 return fail(ExitCode.HELD, job.id() + " has been paused");
             }
@@ -168,6 +173,12 @@ public final class ReindexSession {
             ended = runs.isDone();
             try {
                 poll();
+                for (LockStatus lock : readLocks(jobs)) {
+                    // Its queued run or retry would keep the trigger waiting until the job is enabled.
+                    if (DisabledMark.isSet(lock.ledger()) && lock.state() == LockStatus.State.WAITING) {
+                        return failAsDisabled(lock.name());
+                    }
+                }
             } catch (CommandFailure outage) {
                 reportOnce(outage);
             }
@@ -236,6 +247,11 @@ public final class ReindexSession {
         }
     }
 
+    private Optional<ExitCode> failAsDisabled(String job) {
+        disabled = true;
+        return fail(ExitCode.HELD, job + " has been disabled");
+    }
+
     private Optional<ExitCode> fail(ExitCode code, String reason) {
         progress.note(reason);
         return Optional.of(code);
@@ -251,6 +267,10 @@ public final class ReindexSession {
                 .filter(job -> !Collections.disjoint(scope.shop().rebuiltBy(job), remaining))
                 .collect(Collectors.joining(" "));
         progress.note("These indexes stay invalid until a node has rebuilt them: " + String.join(" ", remaining));
+        if (disabled) {
+            progress.note("To restart the rebuild, remove enabled: false and reload the nodes.");
+            return;
+        }
         progress.note(
                 paused
                         ? "The rebuild restarts when the pause ends. To end it now, run:"

@@ -108,7 +108,7 @@ final class TriggerAnswers {
                 .max(Comparator.comparingInt(skipped -> switch (skipped.reason()) {
                     case DUPLICATE, GIVEN_UP -> 3;
                     case HELD, UNAVAILABLE -> 2;
-                    case PAUSED, DRAINING -> 1;
+                    case PAUSED, DISABLED, DRAINING -> 1;
                     case NOT_ELIGIBLE -> 0;
                 }));
     }
@@ -116,7 +116,7 @@ final class TriggerAnswers {
     private static Optional<Verdict> verdict(Skipped skipped) {
         return switch (skipped.reason()) {
             case DUPLICATE -> Optional.empty(); // The result of the earlier run counts.
-            case HELD, PAUSED ->
+            case HELD, PAUSED, DISABLED ->
                 Optional.of(Verdict.result(ExitCode.HELD, "skipped: " + EventText.whySkipped(skipped)));
             case GIVEN_UP ->
                 Optional.of(Verdict.refusal(

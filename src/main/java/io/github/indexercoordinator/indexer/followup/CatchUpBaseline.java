@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.indexer.followup;
 
-import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerField;
 import io.github.indexercoordinator.lock.Pause;
@@ -24,7 +24,7 @@ record CatchUpBaseline(String schedule, long pauseNumber, Instant since) {
     }
 
     /** This baseline if it still applies, otherwise one that starts with the new schedule or the resume. */
-    CatchUpBaseline updatedFor(Schedule current, Pause pause, Instant now) {
+    CatchUpBaseline updatedFor(Timetable current, Pause pause, Instant now) {
         String hash =
                 TriggerRequest.key(current.expression() + " " + current.zone().normalized());
         if (!hash.equals(schedule)) {

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.indexer.followup;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -20,7 +20,7 @@ final class CatchUpRule {
 
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
 
-    private final Schedule schedule;
+    private final Timetable schedule;
     private final Duration window;
 
     // Evaluating a cron expression is too slow to repeat at every poll.
@@ -28,7 +28,7 @@ final class CatchUpRule {
     private Instant cachedFrom = Instant.MIN;
     private Instant cachedUntil = Instant.MIN;
 
-    private CatchUpRule(Schedule schedule, Duration window) {
+    private CatchUpRule(Timetable schedule, Duration window) {
         this.schedule = schedule;
         this.window = window;
     }
@@ -36,7 +36,9 @@ final class CatchUpRule {
     /** Empty if the job does not catch up. */
     static Optional<CatchUpRule> of(IndexerSettings job) {
         Duration window = job.policy().catchUp();
-        return job.schedule().filter(schedule -> !window.isZero()).map(schedule -> new CatchUpRule(schedule, window));
+        return Timetable.activeOf(job)
+                .filter(schedule -> !window.isZero())
+                .map(schedule -> new CatchUpRule(schedule, window));
     }
 
     /** The baseline that the ledger should hold. */

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.store.LedgerCache;
@@ -113,7 +114,7 @@ public final class FollowUpLoop {
                     settings.id(),
                     new WatchedJob(
                             policy,
-                            node.mayRun(settings),
+                            policy.enabled() && node.mayRun(settings),
                             IndexSources.jobsBefore(settings),
                             IndexSources.indexesBefore(settings),
                             catchUp,
@@ -197,6 +198,7 @@ public final class FollowUpLoop {
         Future<?> stored = Future.succeededFuture();
         for (LockStatus status : statuses) {
             stored = stored.compose(previous -> storeBaseline(status, now)
+                    .compose(written -> storeDisabledMark(status))
                     .onFailure(cause -> checkFailed(status.name(), cause))
                     .otherwiseEmpty());
         }
@@ -211,7 +213,10 @@ public final class FollowUpLoop {
             return;
         }
         Optional<RetryRule.Planned> retry = RetryRule.next(status, node.name());
-        if (job.polled() || retry.isPresent()) {
+        // A store can lose the mark, and a node with an outdated configuration can overwrite it.
+        boolean marked = !job.policy().enabled()
+                || status.ledger().get(DisabledMark.FIELD).isPresent();
+        if (job.polled() || retry.isPresent() || marked) {
             includeInNextPoll(id);
         }
         retry.map(RetryRule.Planned::dueIn)
@@ -269,5 +274,16 @@ public final class FollowUpLoop {
         return stopped || baseline.equals(CatchUpBaseline.in(status.ledger()))
                 ? Future.succeededFuture()
                 : locks.set(status.name(), CatchUpBaseline.FIELD, baseline);
+    }
+
+    private Future<?> storeDisabledMark(LockStatus status) {
+        WatchedJob job = jobs.get(status.name());
+        if (job == null || stopped) {
+            return Future.succeededFuture();
+        }
+        boolean disabled = !job.policy().enabled();
+        return disabled == DisabledMark.isSet(status.ledger())
+                ? Future.succeededFuture()
+                : locks.set(status.name(), DisabledMark.FIELD, disabled);
     }
 }

@@ -86,6 +86,7 @@ public final class ChangelogWatch extends VerticleBase {
         Duration interval =
                 current.configuration().magento().map(MagentoSettings::watch).orElse(Duration.ZERO);
         Optional<IndexerSettings> job = current.indexCron()
+                .filter(cron -> cron.policy().enabled())
                 .filter(NodeProfile.withoutHandlers(current.configuration().node())::mayRun);
         if (interval.isZero() || job.isEmpty()) {
             return Future.succeededFuture(SLOW_POLL);

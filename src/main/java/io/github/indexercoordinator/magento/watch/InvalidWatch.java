@@ -52,7 +52,10 @@ final class InvalidWatch {
             Function<String, Future<LockStatus>> locks,
             Function<Trigger, Future<JsonObject>> asked,
             InstantSource wallClock) {
-        this.indexers = indexers.stream().filter(ShopJobs::rebuildsItsIndexer).toList();
+        this.indexers = indexers.stream()
+                .filter(ShopJobs::rebuildsItsIndexer)
+                .filter(job -> job.policy().enabled())
+                .toList();
         this.states = states;
         this.related = related;
         this.locks = locks;

@@ -77,7 +77,8 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
                         ProblemKind.INDEX_INVALID,
                         id,
                         id + " requires a full reindex, and none is running.",
-                        "Check whether its job is paused or failing, then run: indexer-coordinator trigger " + id);
+                        "Check whether its job is paused, disabled or failing, then run: indexer-coordinator trigger "
+                                + id);
                 found.add(unlessExplained(invalid, indexer, now.minus(INVALID_GRACE)));
             }
         }

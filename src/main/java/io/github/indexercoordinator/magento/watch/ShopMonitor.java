@@ -133,6 +133,7 @@ public final class ShopMonitor extends VerticleBase {
             return Future.succeededFuture();
         }
         return Future.all(current.all().stream()
+                .filter(job -> job.policy().enabled())
                 .filter(job -> ShopJobs.rebuildsItsIndexer(job) && isOpen(ProblemKind.FAILING, job))
                 .map(job -> confirmRepair(current, new StatesInDatabase(database.get()), job.id()))
                 .toList());
@@ -173,6 +174,7 @@ public final class ShopMonitor extends VerticleBase {
                     }
                     current.all().stream()
                             .filter(IndexerSettings::runsExtensionJobs)
+                            .filter(job -> job.policy().enabled())
                             .filter(NodeProfile.withoutHandlers(
                                     current.configuration().node())::mayRun)
                             .findFirst()

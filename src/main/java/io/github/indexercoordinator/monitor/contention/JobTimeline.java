@@ -116,7 +116,7 @@ public record JobTimeline(
         boolean covered() {
             return switch (reason) {
                 case HELD, DUPLICATE -> true;
-                case PAUSED, DRAINING, UNAVAILABLE, GIVEN_UP, NOT_ELIGIBLE -> false;
+                case PAUSED, DISABLED, DRAINING, UNAVAILABLE, GIVEN_UP, NOT_ELIGIBLE -> false;
             };
         }
 

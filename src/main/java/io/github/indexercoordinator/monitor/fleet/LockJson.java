@@ -5,6 +5,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.MeasuredDuration;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.json.JsonArray;
@@ -25,7 +26,7 @@ public final class LockJson {
         return held(status.holder())
                 .put("held", status.holders().isEmpty() ? null : status.holder().isPresent())
                 .put("fence", last.fence() == 0 ? null : last.fence())
-                .put("lastRun", last.fence() == 0 ? null : run(last))
+                .put("lastRun", last.fence() == 0 ? null : run(status.ledger()))
                 .put("lastDetail", text(last.info().detail()))
                 .put("waiting", status.queuedTrigger().map(LockJson::waiting).orElse(null))
                 .put("retryPending", Retry.outstanding(status.ledger()).isPresent())
@@ -96,7 +97,8 @@ public final class LockJson {
                 .put("since", time(waiting.atMillis()));
     }
 
-    private static JsonObject run(LastRun run) {
+    private static JsonObject run(Ledger ledger) {
+        LastRun run = ledger.last();
         RunInfo info = run.info();
         return new JsonObject()
                 .put("runId", run.id())
@@ -109,6 +111,7 @@ public final class LockJson {
                 .put("outcome", text(info.outcome().label()))
                 .put("detail", text(info.detail()))
                 .put("endedAt", time(info.endedAtMillis()))
+                .put("durationMs", millis(MeasuredDuration.ofLastRun(ledger)))
                 .put("failures", info.failures().times())
                 .put("failingSince", time(info.failures().sinceMillis()))
                 .put("error", text(info.failures().error().text()))

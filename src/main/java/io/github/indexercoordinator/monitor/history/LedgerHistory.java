@@ -10,6 +10,7 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.MeasuredDuration;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -82,7 +83,7 @@ public record LedgerHistory(
                 Optional.of(info.detail()).filter(detail -> !detail.isEmpty()),
                 List.of(),
                 Optional.empty(),
-                took,
+                MeasuredDuration.ofLastRun(status.ledger()).orElse(took),
                 took,
                 error);
         return List.of(reconstructed(info.node(), won), reconstructed(info.node(), end));

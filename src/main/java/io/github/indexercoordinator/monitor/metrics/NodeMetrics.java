@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.metrics;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Heartbeat;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
@@ -21,6 +22,7 @@ import io.micrometer.core.instrument.Timer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +42,7 @@ import java.util.stream.Collectors;
  */
 public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer {
     private static final String INDEXER = "indexer";
+    private static final String DISABLED = "indexer.disabled";
     private static final double NANOS = 1e9;
     private static final List<RunOutcome> PUBLISHED_OUTCOMES = List.of(
             RunOutcome.SUCCEEDED,
@@ -53,6 +56,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     private final LastSuccesses successes;
     private final Map<String, LastRun> runs = new ConcurrentHashMap<>();
     private volatile Map<String, Duration> heartbeatIntervals = Map.of();
+    private volatile Set<String> disabled = Set.of();
     /** By store. */
     private final Map<String, Timer> heartbeats = new ConcurrentHashMap<>();
 
@@ -126,6 +130,22 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
             registry.getMeters().stream()
                     .filter(meter -> removed.contains(meter.getId().getTag(INDEXER)))
                     .forEach(registry::remove);
+        }
+    }
+
+    /** Exports which jobs are disabled. A job gets its series when it is first disabled. */
+    public void setDisabled(Collection<IndexerSettings> jobs) {
+        disabled = jobs.stream()
+                .filter(job -> !job.policy().enabled())
+                .map(IndexerSettings::id)
+                .collect(Collectors.toUnmodifiableSet());
+        for (String job : disabled) {
+            if (registry.find(DISABLED).tag(INDEXER, job).gauge() == null) {
+                Gauge.builder(DISABLED, () -> disabled.contains(job) ? 1 : 0)
+                        .description("Whether the job has enabled: false")
+                        .tag(INDEXER, job)
+                        .register(registry);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.Suspensions;
@@ -26,6 +27,9 @@ final class BlockedRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
+        if (!job.settings().policy().enabled()) {
+            return;
+        }
         Optional<Instant> waiting = longWait(job, fleet);
         Optional<Holder> endless = endlessExternalLock(job);
         if (endless.isPresent()) {
@@ -44,13 +48,15 @@ final class BlockedRule extends JobRule {
                 .filter(holder -> holder.external() && holder.remainingTtl().isEmpty());
     }
 
-    /** The start of a wait that has lasted too long. Pauses do not count. */
+    /** The start of a wait that has lasted too long. Pauses do not count, and enabling the job restarts it. */
     private static Optional<Instant> longWait(JobStatus job, FleetSnapshot fleet) {
         Ledger ledger = job.lock().ledger();
         return pendingSince(job, fleet)
                 .or(() -> WaitingCalls.outstanding(ledger)
                         .filter(calls -> !job.readAt().isAfter(calls.expiresAt()))
                         .map(WaitingCalls::since))
+                .flatMap(since -> DisabledMark.enabledSince(job.settings(), ledger)
+                        .map(enabled -> enabled.isAfter(since) ? enabled : since))
                 .filter(since ->
                         job.readAt().isAfter(Suspensions.pausesIn(ledger).deadline(since, LONGEST_WAIT)));
     }

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.MeasuredDuration;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
@@ -101,7 +102,8 @@ final class FailingRule implements HealthRule {
     /** The exit code and duration of the job's last run, if that was a failed {@code exec} on this node. */
     private static String execResult(JobStatus job, String node) {
         RunStats runs = job.runs();
-        Duration duration = Duration.ofMillis(Math.max(0, runs.endedAtMillis() - runs.startedAtMillis()));
+        Duration duration = MeasuredDuration.ofLastRun(job.lock().ledger())
+                .orElse(Duration.ofMillis(Math.max(0, runs.endedAtMillis() - runs.startedAtMillis())));
         return runs.failureOn(node)
                 .filter(failure -> failure.byExec() && failure.at().toEpochMilli() == runs.endedAtMillis())
                 .map(failure -> execResult(failure.error(), duration))

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.monitor.fleet.Problem;
@@ -31,7 +32,9 @@ final class OverdueRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
-        if (job.due().isEmpty() && fleet.skippedNames(Expectations.KIND).contains(job.name())) {
+        if (job.settings().policy().enabled()
+                && job.due().isEmpty()
+                && fleet.skippedNames(Expectations.KIND).contains(job.name())) {
             findings.unknown(job.name());
         }
         if (!isLate(job)) {
@@ -45,8 +48,7 @@ final class OverdueRule extends JobRule {
         String expectation = settings.policy()
                 .expectEvery()
                 .map(every -> "a run is expected every " + TimeText.of(every))
-                .or(() -> settings.policy()
-                        .expectSchedule()
+                .or(() -> Timetable.expectedOf(settings)
                         .map(slots -> "a run is expected at \"" + slots.expression() + "\" (" + slots.zone() + ")"))
                 .orElse("its scheduled run did not start");
         Optional<String> blocker = new Blockers(fleet).of(job);

@@ -18,6 +18,11 @@ record JobReport(JsonFields fields) {
         return fields.millis("ageMs").isPresent();
     }
 
+    /** An older node omits the field. */
+    boolean isDisabled() {
+        return Boolean.FALSE.equals(fields.json().getValue("enabled"));
+    }
+
     boolean isHeld() {
         return fields.flag("held");
     }

@@ -65,7 +65,9 @@ final class JobTable {
         return job.fields()
                 .instant("nextScheduledAt")
                 .map(slot -> TimeText.clock(slot, now))
-                .or(() -> Optional.ofNullable(outlook.expectedRuns().get(job.name()))
+                .or(() -> job.fields()
+                        .instant("nextExpectedAt")
+                        .or(() -> Optional.ofNullable(outlook.expectedRuns().get(job.name())))
                         .map(due -> "~" + TimeText.clock(due, now)));
     }
 
@@ -80,6 +82,9 @@ final class JobTable {
     }
 
     private String stateName(JobReport job) {
+        if (job.isDisabled() && (!job.isHeld() || outlook.isDeploying(job))) {
+            return "disabled";
+        }
         boolean hasEnded = job.lastRun().flatMap(run -> run.instant("endedAt")).isPresent();
         if (!job.isCurrent() && hasEnded && job.fields().text("state").equals("running")) {
             return "unknown"; // The node cannot release the lock of its last run while the stores are down.
@@ -103,6 +108,11 @@ final class JobTable {
         }
         queued(job).or(() -> otherHolder(job)).ifPresent(parts::add);
         job.fields().object("paused").map(JobTable::pause).ifPresent(parts::add);
+        if (job.isDisabled() && job.fields().text("state").equals("waiting")) {
+            parts.add("the pending run starts when the job is enabled");
+        } else if (job.isDisabled() && !stateName(job).equals("disabled")) {
+            parts.add("disabled");
+        }
         lease(job).ifPresent(parts::add);
         if (job.fields().flag("removed")) {
             parts.add("removed from the configuration");
@@ -127,7 +137,7 @@ final class JobTable {
         if (outcome.isRecorded()) {
             Instant end = run.instant("endedAt").orElse(Instant.EPOCH);
             return exec + result(job, outcome) + (outcome.succeeded() ? "" : where) + " " + ago(end) + ", took "
-                    + TimeText.fine(Duration.between(start, end));
+                    + TimeText.fine(run.millis("durationMs").orElse(Duration.between(start, end)));
         }
         String started = exec + "started" + where + " " + ago(start);
         return job.isHeldByLastRun()

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.monitor.status;
 
-import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
@@ -37,8 +36,7 @@ final class StatusJson {
     private final Function<String, Optional<ViewBacklog>> backlogs;
     private final Map<String, LockStatus> lastKnownLocks;
 
-    /** Many jobs share a schedule, and evaluating one is slow. */
-    private final Map<Schedule, Instant> nextSlots = new HashMap<>();
+    private final JobJson settings;
 
     /** See {@link StatusDetails}. */
     record Extras(Optional<Map<String, Long>> skips, List<LockStatus> programs) {
@@ -65,6 +63,7 @@ final class StatusJson {
         this.extras = extras;
         this.backlogs = backlogs;
         this.lastKnownLocks = lastKnownLocks;
+        settings = new JobJson(fleet.at());
     }
 
     StatusReport write(List<Problem> problems) {
@@ -99,13 +98,7 @@ final class StatusJson {
 
     private StatusReport.Outlook outlook() {
         Map<String, Instant> expected = new HashMap<>();
-        fleet.jobs()
-                .forEach(job -> job.settings()
-                        .policy()
-                        .expectSchedule()
-                        .map(this::nextSlot)
-                        .or(() -> job.due().map(DueTime::at))
-                        .ifPresent(at -> expected.put(job.name(), at)));
+        fleet.jobs().forEach(job -> job.due().map(DueTime::at).ifPresent(at -> expected.put(job.name(), at)));
         return new StatusReport.Outlook(expected, holderOf(Deployment.LOCK));
     }
 
@@ -118,10 +111,6 @@ final class StatusJson {
 
     private Optional<Holder> holderOf(String sharedLock) {
         return fleet.sharedLocks().get(sharedLock).flatMap(LockStatus::holder);
-    }
-
-    private Instant nextSlot(Schedule schedule) {
-        return nextSlots.computeIfAbsent(schedule, key -> schedule.next(fleet.at()));
     }
 
     static String showingOnly(String why, String node) {
@@ -189,7 +178,6 @@ final class StatusJson {
     private JsonObject job(JobStatus job) {
         LockStatus lock = job.isCurrent() ? job.lock() : lastKnown(job);
         Optional<SignOfLife> sign = job.signOfLife();
-        Optional<Instant> next = job.settings().schedule().map(this::nextSlot);
         JsonObject json = new JsonObject()
                 .put("indexer", job.name())
                 .put("state", lock.state().label())
@@ -217,7 +205,7 @@ final class StatusJson {
                                                 .toMillis())
                                 : null)
                 .put("reindexes", new JsonArray(fleet.configuration().reindexes(job.name())))
-                .put("nextScheduledAt", next.map(Instant::toString).orElse(null))
+                .mergeIn(settings.write(job.settings()))
                 .put(
                         "skipped24h",
                         extras.skips()

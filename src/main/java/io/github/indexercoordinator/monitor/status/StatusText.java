@@ -23,7 +23,7 @@ import picocli.CommandLine.Help.Ansi.Style;
  * than {@link LineWrap#WIDTH}.
  *
  * @param outputs see {@link JobOutputs#of}
- * @param verbose whether leases are shown for a list of jobs too
+ * @param verbose whether leases and descriptions are shown for a list of jobs too
  */
 public record StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured, boolean verbose) {
     public StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured) {
@@ -39,9 +39,11 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
                 .map(this::deployment)
                 .or(this::waitingDeployment)
                 .ifPresent(text -> lines.addAll(banner(text)));
-        lines.addAll(new JobTable(report, coloured, showsLeases()).lines());
-        List<String> storeDifferences = showsLeases() ? perJob(StatusText::storeDifference) : List.of();
-        for (List<String> section : List.of(perJob(StatusText::magento), programs(), storeDifferences, nodes())) {
+        lines.addAll(new JobTable(report, coloured, showsDetails()).lines());
+        List<String> storeDifferences = showsDetails() ? perJob(StatusText::storeDifference) : List.of();
+        List<String> descriptions = showsDetails() ? perJob(job -> job.fields().text("description")) : List.of();
+        for (List<String> section :
+                List.of(descriptions, perJob(StatusText::magento), programs(), storeDifferences, nodes())) {
             if (!section.isEmpty()) {
                 lines.add("");
                 lines.addAll(section);
@@ -50,7 +52,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         return lines;
     }
 
-    private boolean showsLeases() {
+    private boolean showsDetails() {
         return verbose || report.jobs().size() == 1;
     }
 

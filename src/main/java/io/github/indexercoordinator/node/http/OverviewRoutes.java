@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.monitor.contention.Contention;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
+import io.github.indexercoordinator.monitor.status.JobJson;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.LedgerCache.Entry;
 import io.github.indexercoordinator.store.StoreHealth;
@@ -33,7 +34,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /api/overview}: what every indexer has done lately; {@code GET /api/locks}: who holds what now, anywhere, and how the
@@ -103,6 +103,7 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private JsonObject overview(Contention known, RoutingContext request) {
         JsonArray all = new JsonArray();
+        JobJson jobJson = new JobJson(clock.instant());
         jobs.get().values().stream().filter(job -> known.covers(job.id())).forEach(indexer -> {
             JsonObject past = known.past(indexer.id());
             List<JsonObject> events = past.getJsonArray("events").stream()
@@ -110,6 +111,7 @@ public final class OverviewRoutes implements HttpRoutes {
                     .toList();
             RunDurations lengths = RunDurations.of(events, indexer);
             all.add(settings(indexer)
+                    .mergeIn(jobJson.write(indexer))
                     .put(
                             "tooLongMs",
                             lengths.hungAfter().map(Duration::toMillis).orElse(null))
@@ -136,8 +138,17 @@ public final class OverviewRoutes implements HttpRoutes {
                 .put("indexer", indexer.id())
                 .put("groups", new JsonArray(indexer.groups()))
                 .put("whenBusy", indexer.whenBusy().name().toLowerCase(Locale.ROOT))
-                .put("schedule", schedule(indexer.schedule()))
-                .put("expectSchedule", schedule(indexer.policy().expectSchedule()))
+                .put(
+                        "schedule",
+                        indexer.schedule().map(OverviewRoutes::schedule).orElse(null))
+                .put("schedules", schedules(indexer.schedules()))
+                .put(
+                        "expectSchedule",
+                        indexer.policy()
+                                .expectSchedule()
+                                .map(OverviewRoutes::schedule)
+                                .orElse(null))
+                .put("expectSchedules", schedules(indexer.policy().expectSchedules()))
                 .put(
                         "expectEveryMs",
                         indexer.policy().expectEvery().map(Duration::toMillis).orElse(null))
@@ -148,13 +159,16 @@ public final class OverviewRoutes implements HttpRoutes {
                 .put("minIntervalMs", indexer.minInterval().toMillis());
     }
 
-    private static @Nullable JsonObject schedule(Optional<Schedule> schedule) {
-        return schedule.map(cron -> JsonObject.of(
-                        "cron",
-                        cron.expression().toString(),
-                        "zone",
-                        cron.zone().getId()))
-                .orElse(null);
+    private static JsonArray schedules(List<Schedule> schedules) {
+        return new JsonArray(schedules.stream().map(OverviewRoutes::schedule).toList());
+    }
+
+    private static JsonObject schedule(Schedule schedule) {
+        return JsonObject.of(
+                "cron",
+                schedule.expression().toString(),
+                "zone",
+                schedule.zone().getId());
     }
 
     private void locks(RoutingContext request) {

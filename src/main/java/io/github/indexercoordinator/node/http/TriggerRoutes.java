@@ -114,7 +114,7 @@ public record TriggerRoutes(
             case UNAVAILABLE -> notStarted("its lock stores are unavailable. See /api/status, and retry later");
             case NOT_ELIGIBLE -> notStarted(NodeProfile.NO_ELIGIBLE_NODE);
             case DRAINING -> Optional.of(stopping());
-            case HELD, DUPLICATE, PAUSED, GIVEN_UP -> Optional.empty();
+            case HELD, DUPLICATE, PAUSED, DISABLED, GIVEN_UP -> Optional.empty();
         };
     }
 

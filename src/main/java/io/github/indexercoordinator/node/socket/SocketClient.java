@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.indexer.Exec.Result;
@@ -232,9 +233,14 @@ final class SocketClient {
         }
         String id = new TriggerSlot(Duration.ofSeconds(Long.parseLong(words.get(0)))).id(calledTime);
         Duration calledAt = Duration.ofMillis((long) (1000 * uptime)).plus(BootClock.STEP);
-        String job = server.indexer(words.get(3)).id();
+        IndexerSettings settings = server.indexer(words.get(3));
+        String job = settings.id();
+        ExecMessages messages = new ExecMessages(List.of(job));
+        if (!settings.policy().enabled()) {
+            return Future.succeededFuture("skipped " + messages.about("skipped, because the job is disabled"));
+        }
         RelayedCommand requested = locks.slot(job, new SlotCall(id, calledAt, user, canStart), this::send);
-        return relay(requested, result -> slotRefused(result, new ExecMessages(List.of(job))));
+        return relay(requested, result -> slotRefused(result, messages));
     }
 
     private static String slotRefused(Result why, ExecMessages messages) {

@@ -69,6 +69,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
         "skipped,held,DONE",
         "skipped,duplicate,DONE",
         "skipped,paused,DONE",
+        "skipped,disabled,DONE",
         "skipped,future-reason,DONE",
         "skipped,unavailable,UNAVAILABLE",
         "skipped,draining,UNAVAILABLE",

@@ -1,8 +1,11 @@
 package io.github.indexercoordinator.magento.watch;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.lock.Holder;
@@ -15,6 +18,8 @@ import io.github.indexercoordinator.magento.plan.IndexerStates;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** For what the watch asks, in a shop whose indexers rule, price and search share a group, and grid has none. */
 final class InvalidWatchTest {
@@ -139,5 +145,25 @@ final class InvalidWatchTest {
         public Future<Void> unmark(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
             return Future.failedFuture("the watch changes nothing");
         }
+    }
+
+    @Test
+    void disabledIndexerIsNotTriggered(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("c.yaml"), """
+                defaults: { command: [bin/magento, "indexer:reindex", "{indexer}"] }
+                jobs: { rule: { enabled: false }, price: {} }
+                """);
+        Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        marked("invalid", "rule", "price");
+        InvalidWatch configured = new InvalidWatch(
+                configuration.indexers().values(),
+                new Shop(),
+                Set::of,
+                lock -> Future.succeededFuture(status(lock)),
+                this::ask,
+                () -> NOW);
+
+        assertThat(configured.look().succeeded()).isTrue();
+        assertThat(asked).containsExactly("price 2026-11-30T10:00Z");
     }
 }

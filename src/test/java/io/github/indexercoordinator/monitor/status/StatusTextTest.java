@@ -118,4 +118,28 @@ final class StatusTextTest {
         assertThat(text(JsonObject.of("at", "2026-11-20T12:00:00Z", "indexers", JsonArray.of(job))))
                 .anyMatch(line -> line.matches("feed +unknown +lock-lost on web1 .*"));
     }
+
+    @Test
+    void descriptionIsShownForOneJobAndEscaped() {
+        JsonObject job = JsonObject.of("indexer", "feed", "description", "Nightly \u001b[2J@|red copy|@");
+
+        assertThat(text(JsonObject.of("indexers", JsonArray.of(job))))
+                .last()
+                .asString()
+                .startsWith("feed: Nightly")
+                .endsWith("@|red copy|@")
+                .doesNotContain("\u001b");
+        assertThat(text(JsonObject.of("indexers", JsonArray.of(job, job)))).noneMatch(line -> line.contains("Nightly"));
+    }
+
+    @Test
+    void disabledJobShowsItsPendingOrCurrentRun() {
+        JsonArray jobs = JsonArray.of(
+                JsonObject.of("indexer", "a", "enabled", false, "state", "waiting"),
+                JsonObject.of("indexer", "b", "enabled", false, "state", "running", "held", true));
+
+        assertThat(text(JsonObject.of("indexers", jobs)))
+                .anyMatch(line -> line.matches("a +disabled .*the pending run starts when the job is enabled"))
+                .anyMatch(line -> line.matches("b +running .*; disabled"));
+    }
 }

@@ -97,7 +97,8 @@ class IndexerRoutesTest {
         assertEquals(
                 "{\"runId\":\"fedcba9876543210\",\"node\":\"web2\",\"fence\":41,\"triggerId\":\"t 1\",\"source\":\"redis\","
                         + "\"attempt\":1,\"startedAt\":\"2026-11-30T16:05:00Z\",\"outcome\":\"timed-out\","
-                        + "\"detail\":null,\"endedAt\":\"2026-11-30T16:06:00Z\",\"failures\":0,\"failingSince\":null,\"error\":null,"
+                        + "\"detail\":null,\"endedAt\":\"2026-11-30T16:06:00Z\",\"durationMs\":null,"
+                        + "\"failures\":0,\"failingSince\":null,\"error\":null,"
                         + "\"failingNode\":null,\"failingRun\":null}",
                 stock.getJsonObject("lastRun").encode());
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.socket;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,7 +60,7 @@ final class DoorVerticleTest {
                 redis: { topology: none }
                 http: { port: 0 }
                 door: { socket: door, group: "%s" }
-                indexers: { price: {}, stock: {}, a: { group: both }, b: { group: both } }
+                indexers: { price: {}, stock: {}, a: { group: both }, b: { group: both }, old: { enabled: false } }
                 """.formatted(ThisUser.isRoot() ? "users" : ""));
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
         HostResources host = new HostResources(SystemBootClock.ofThisHost(), Clock.systemUTC(), new ScriptedLauncher());
@@ -276,5 +277,14 @@ final class DoorVerticleTest {
 
     private static String ask(Program program, String line) throws IOException {
         return String.valueOf(program.ask(line));
+    }
+
+    @Test
+    void disabledJobSkipsSlotsAndTriggersButCanBeLocked() throws Exception {
+        try (Program program = connect()) {
+            assertThat(ask(program, "slot 60 0 0 old")).isEqualTo("skipped old: skipped, because the job is disabled");
+            assertThat(ask(program, "trigger 0 old")).startsWith("ok ").contains("\"reason\":\"disabled\"");
+            assertThat(ask(program, "lock 0 old")).startsWith("ok ");
+        }
     }
 }

@@ -1,8 +1,9 @@
 package io.github.indexercoordinator.monitor.fleet.snapshot;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.lock.Cancellation;
+import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.RunStats;
@@ -37,11 +38,13 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
 
     /**
      * Empty if no setting makes the job expect runs, or there is no time to count from. A pause
-     * stops the count without resetting it.
+     * stops the count without resetting it. A disabled job expects no runs, and enabling it restarts the count.
      */
     public static Optional<DueTime> of(
             IndexerSettings job, RunStats runs, Ledger ledger, Optional<Expectation> expectation) {
-        if (Expectation.cadenceOf(job).isEmpty()
+        Optional<Instant> enabledSince = DisabledMark.enabledSince(job, ledger);
+        if (enabledSince.isEmpty()
+                || Expectation.cadenceOf(job).isEmpty()
                 || expectation.filter(known -> !known.describes(job)).isPresent()) {
             return Optional.empty();
         }
@@ -51,7 +54,9 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                 .orElse(0L);
         long from = Math.max(
                 Math.max(runs.startedAtMillis(), configuredAt),
-                Cancellation.lastTime(ledger).toEpochMilli());
+                Math.max(
+                        Cancellation.lastTime(ledger).toEpochMilli(),
+                        enabledSince.get().toEpochMilli()));
         if (from == 0) {
             return Optional.empty();
         }
@@ -82,7 +87,7 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                             Collections.min(List.of(every.get(), grace)))
                     .excusing(pauses);
         }
-        Schedule schedule = Expectation.slotsOf(job).orElseThrow();
+        Timetable schedule = Expectation.slotsOf(job).orElseThrow();
         // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
         Instant slot = schedule.next(from.plusSeconds(30));
         Duration interval = Duration.between(slot, schedule.next(slot));

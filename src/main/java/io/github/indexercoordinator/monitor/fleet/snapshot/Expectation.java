@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.monitor.fleet.snapshot;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.Schedule;
+import io.github.indexercoordinator.config.Timetable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -24,8 +24,8 @@ public record Expectation(String cadence, Instant since, boolean changed) {
     }
 
     /** The times at which runs are expected, unless the job has {@code expectEvery}. */
-    static Optional<Schedule> slotsOf(IndexerSettings job) {
-        return job.policy().expectSchedule().or(job::schedule);
+    static Optional<Timetable> slotsOf(IndexerSettings job) {
+        return Timetable.expectedOf(job).or(() -> Timetable.of(job));
     }
 
     boolean describes(IndexerSettings job) {

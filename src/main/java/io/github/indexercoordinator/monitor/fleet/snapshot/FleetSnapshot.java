@@ -127,6 +127,7 @@ public record FleetSnapshot(
             return List.of();
         }
         return jobs.stream()
+                .filter(job -> job.settings().policy().enabled())
                 .filter(job -> job.isCurrent() && job.lock().ledger().hasQueuedTrigger())
                 .filter(job -> job.lock().holder().isEmpty()
                         && job.lock().remainingPause().isEmpty())

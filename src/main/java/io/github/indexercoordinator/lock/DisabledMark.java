@@ -1,0 +1,33 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Records that nodes have loaded a job with {@code enabled: false}, and when that ended. Deadlines and waiting commands
+ * use it. Only a node's own configuration decides whether it starts a run.
+ */
+public final class DisabledMark {
+    /** Whether the job is disabled, tagged with the time of the change. */
+    public static final LedgerField<Boolean> FIELD = new LedgerField<>(
+            "disabled",
+            set -> JsonObject.of("set", set),
+            json -> json.getBoolean("set").booleanValue());
+
+    private DisabledMark() {}
+
+    public static boolean isSet(Ledger ledger) {
+        return ledger.get(FIELD).map(LedgerField.Tagged::value).orElse(false);
+    }
+
+    /** When the job was last enabled, or 1970 if it was never disabled. Empty until a node has cleared the mark. */
+    public static Optional<Instant> enabledSince(IndexerSettings job, Ledger ledger) {
+        if (!job.policy().enabled() || isSet(ledger)) {
+            return Optional.empty();
+        }
+        long micros = ledger.get(FIELD).map(LedgerField.Tagged::fence).orElse(0L);
+        return Optional.of(Instant.ofEpochMilli(micros / 1000));
+    }
+}
