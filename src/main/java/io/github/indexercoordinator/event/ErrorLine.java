@@ -1,8 +1,9 @@
 package io.github.indexercoordinator.event;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the line in a command's output that best explains its failure. */
 public final class ErrorLine {
@@ -11,21 +12,71 @@ public final class ErrorLine {
             "error|exception|fatal|sqlstate|denied|refused|cannot|can't|could not|not found|no such|does not exist|failed|killed",
             Pattern.CASE_INSENSITIVE);
 
-    private static final Pattern TRACE = Pattern.compile("^(#\\d|at |thrown in |…$)");
+    private static final Pattern TRACE =
+            Pattern.compile("#\\d|at |thrown in |…$|Exception trace:$|\\S+\\(\\) at \\S+$");
+    private static final Pattern USAGE = Pattern.compile("(?i)usage:|(?:\\S+: )?(?:try|see) .{1,80} --help"
+            + "|[\\w:-]+(?<!:) \\[--?[a-z\\]]|[\\w-]+:[\\w:-]+(?<!:) \\[?<");
+    private static final Pattern SYMFONY_HEADER = Pattern.compile("In \\S+ line \\d+:");
+    private static final Pattern SYMFONY_SYNOPSIS = Pattern.compile("[a-z][\\w:-]*(?<!:)(?:$| [\\[<])");
+    private static final String BOX_MARGIN = "  ";
 
     private ErrorLine() {}
 
-    /** The last line that names an error, or else the last line. Empty if there is no output. */
+    /**
+     * The last line that names an error, or else the last line that is no usage hint. The message of a Symfony Console
+     * exception counts as one line that names an error. Empty if there is no output.
+     */
     public static String of(String output) {
-        List<String> lines = Arrays.stream(PrintableText.withoutColors(ShortOutput.overwritten(output))
-                        .split("\n"))
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !TRACE.matcher(line).find())
+        List<String> lines = PrintableText.withoutColors(ShortOutput.overwritten(output))
+                .lines()
                 .toList();
+        String error = "";
+        String ordinary = "";
+        String usage = "";
+        boolean afterBox = false;
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i).strip();
+            if (line.isEmpty() || TRACE.matcher(line).lookingAt() || (afterBox && isPadded(lines.get(i)))) {
+                continue;
+            }
+            boolean startsBox = startsSymfonyBox(lines, i);
+            if (startsBox) {
+                error = paragraph(lines.subList(i, lines.size()));
+            } else if (USAGE.matcher(line).lookingAt()
+                    || (afterBox && SYMFONY_SYNOPSIS.matcher(line).lookingAt())) {
+                usage = line;
+            } else if (ERROR_WORDS.matcher(line).find()) {
+                error = line;
+            } else {
+                ordinary = line;
+            }
+            afterBox = startsBox;
+        }
+        return Stream.of(error, ordinary)
+                .filter(line -> !line.isEmpty())
+                .findFirst()
+                .orElse(usage);
+    }
+
+    /** Symfony indents an exception's message, and pads it to the width of a border of spaces. */
+    private static boolean startsSymfonyBox(List<String> lines, int index) {
+        String line = lines.get(index);
+        if (index == 0 || !lines.get(index - 1).isBlank() || !line.startsWith(BOX_MARGIN)) {
+            return false;
+        }
+        return (isPadded(line) && lines.get(index - 1).length() == line.length())
+                || (index > 1 && SYMFONY_HEADER.matcher(lines.get(index - 2)).matches());
+    }
+
+    private static boolean isPadded(String line) {
+        return line.startsWith(BOX_MARGIN) && line.endsWith(BOX_MARGIN);
+    }
+
+    /** Keeps a space even inside a wrapped word, because the pieces of a wrapped secret were not masked. */
+    private static String paragraph(List<String> lines) {
         return lines.stream()
-                .filter(line -> ERROR_WORDS.matcher(line).find())
-                .reduce((before, line) -> line)
-                .or(() -> lines.stream().reduce((before, line) -> line))
-                .orElse("");
+                .map(String::strip)
+                .takeWhile(line -> !line.isEmpty())
+                .collect(Collectors.joining(" "));
     }
 }
