@@ -31,10 +31,13 @@ public final class Redactor {
     /** Three bytes, each as {@code %XX}. */
     private static final int MAX_ESCAPE_LENGTH = 9;
 
-    /** A URL that may still be in its login. Only the text before and after a password shows that it is one. */
+    /**
+     * A URL that may still be in its login. Only the text before and after a password shows that it is one. The
+     * lookbehind is slow, so it is tried only at a final colon.
+     */
     private static final Pattern UNFINISHED_LOGIN =
-            Pattern.compile("(?:(?<=https?|ftps?|mysqls?|rediss?|smtps?|amqps?):"
-                    + "|:[\\\\/]{1,3}|:(?://|\\\\/\\\\/)[^\\s/:]*(?::(?!\\d{1,5}/)[^\\s\"]*)?)\\z");
+            Pattern.compile(":(?:(?=\\z)(?<=(?:http|ftp|mysql|redis|smtp|amqp)s?:)"
+                    + "|[\\\\/]{1,3}|(?://|\\\\/\\\\/)[^\\s/:]*(?::(?!\\d{1,5}/)[^\\s\"]*)?)\\z");
 
     private static final Pattern PUBLIC_VARIABLE = Pattern.compile("PATH|HOME|SHELL|USER|TZ|TMPDIR|LANG|LC_\\w+");
     private static final Pattern POSSIBLE_LOGIN =

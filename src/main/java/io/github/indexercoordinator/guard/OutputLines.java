@@ -90,10 +90,12 @@ public final class OutputLines {
 
     /** Prefers a nearby delimiter, so that words and the updates of a progress bar stay whole. */
     private int endOfPiece() {
+        int start = Limits.LINE_CHARACTERS - MARGIN;
+        String margin = line.substring(start, Limits.LINE_CHARACTERS);
         for (String delimiter : DELIMITERS) {
-            int at = line.lastIndexOf(delimiter, Limits.LINE_CHARACTERS - 1);
-            if (at > Limits.LINE_CHARACTERS - MARGIN) {
-                return at + 1;
+            int at = margin.lastIndexOf(delimiter);
+            if (at > 0) {
+                return start + at + 1;
             }
         }
         return Limits.LINE_CHARACTERS;
