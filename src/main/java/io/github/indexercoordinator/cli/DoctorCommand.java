@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
         description = {
             "Checks the installation and suggests a fix for each problem.",
             "It checks the configuration, Redis, MySQL, clocks, nodes, this host and the commands. It changes nothing, except that it creates the table in MySQL if it is missing.",
-            "Exit code 0: a node can work. 69: a lock store is down. 78: the setup must be changed. Job problems are warnings."
+            "Exit code 0: a node can work. 69: a lock store or a node is down. 78: the setup must be changed. Job problems are warnings."
         })
 final class DoctorCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
@@ -166,7 +166,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                 .map(worst -> switch (worst) {
                     case OK, WARNING -> ExitCode.DONE;
                     case PROBLEM -> ExitCode.CONFIGURATION;
-                    case SILENT -> ExitCode.UNAVAILABLE;
+                    case NODE_DOWN, SILENT -> ExitCode.UNAVAILABLE;
                 })
                 .orElse(ExitCode.DONE);
     }
@@ -202,7 +202,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         return switch (grade) {
             case OK -> new TextTable.Cell(grade.label(), Style.fg_green);
             case WARNING -> new TextTable.Cell(grade.label(), Style.fg_yellow);
-            case PROBLEM, SILENT -> new TextTable.Cell("error", Style.fg_red);
+            case NODE_DOWN, PROBLEM, SILENT -> new TextTable.Cell("error", Style.fg_red);
         };
     }
 }

@@ -9,6 +9,8 @@ import io.github.indexercoordinator.testing.RespConnection;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code doctor} on real stores. */
 final class DoctorIT extends TwoStores {
@@ -44,6 +46,19 @@ final class DoctorIT extends TwoStores {
                                 .anyMatch(finding -> finding.getString("grade").equals("problem")
                                         && finding.getString("subject").equals("command")),
                 spoken.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/bin/true, 69", "/missing, 78"})
+    void deadPeerIsUnavailableUnlessTheSetupIsWrongToo(String command, int exitCode) throws Exception {
+        try (OperationsSite shop = with("defaults: { command: [" + command + "], directory: / }")) {
+            shop.probe.tell("hset", "indexer:history:nodes", "web2", System.currentTimeMillis() - 200_000);
+
+            Spoken doctor = shop.type("doctor --json");
+
+            assertThat(doctor.out()).contains("\"grade\":\"problem\",\"subject\":\"nodes\",\"what\":\"web2 is gone");
+            assertThat(doctor.exitCode()).isEqualTo(exitCode);
+        }
     }
 
     @Test

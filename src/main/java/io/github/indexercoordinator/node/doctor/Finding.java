@@ -16,6 +16,8 @@ public record Finding(Grade grade, String subject, String what, String advice) {
         OK,
         /** It works, but a promise is weaker than it could be, or could not be checked. */
         WARNING,
+        /** A node is down. Unlike a problem, this needs no change to the setup. */
+        NODE_DOWN,
         /** It does not work until somebody has changed something. */
         PROBLEM,
         /** It does not respond, so nothing else is known of it. */
@@ -23,7 +25,7 @@ public record Finding(Grade grade, String subject, String what, String advice) {
 
         /** The name in JSON: {@code ok}, {@code warning}, {@code problem}, {@code silent}. */
         public String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == NODE_DOWN ? PROBLEM : this).name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -60,6 +60,9 @@ public final class NodeChecks {
             // The store checks grade the cause and give the advice.
             return Finding.warning("stores", what, "");
         }
+        if (problem.is(ProblemKind.NODE_GONE) || problem.is(ProblemKind.TOO_FEW_NODES)) {
+            return new Finding(Finding.Grade.NODE_DOWN, NODES, what, problem.remedy());
+        }
         return problem.severity() == Problem.Severity.CRITICAL && !problem.is(ProblemKind.NO_NODES)
                 ? Finding.problem(NODES, what, problem.remedy())
                 : Finding.warning(NODES, what, problem.remedy());

@@ -95,7 +95,7 @@ final class NodeRulesTest {
         assertThat(fleet.report().isUnknown(local.key())).isTrue();
         assertThat(NodeChecks.of(fleet.build(), "0.2.0"))
                 .extracting(Finding::grade)
-                .contains(Finding.Grade.PROBLEM);
+                .contains(Finding.Grade.NODE_DOWN);
     }
 
     @Test
