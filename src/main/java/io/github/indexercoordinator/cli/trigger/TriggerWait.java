@@ -9,6 +9,7 @@ import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
@@ -21,6 +22,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Waits for a node's decision on a trigger for one job and, with {@code --wait}, for the outcome of its run. Events
@@ -32,6 +35,9 @@ final class TriggerWait {
     private static final Duration SILENCE = Duration.ofSeconds(10);
     /** After a store has lost a queued trigger, a node that remembers it stores it again within about one TTL. */
     private static final Duration RESTORE_TIME = Duration.ofMinutes(5);
+
+    /** A node's refusal, without its advice for HTTP clients. Released nodes send the cause only as text. */
+    private static final Pattern NOT_STARTED = Pattern.compile("The job was not started: (.+?)\\.(?: See /api|$)");
 
     /** The fleet, as far as this trigger and job are concerned. */
     interface Source {
@@ -121,9 +127,20 @@ final class TriggerWait {
                         boolean rejected =
                                 cause instanceof CommandFailure failure && failure.exitCode() == ExitCode.USAGE.value();
                         decide(Verdict.refusal(
-                                rejected ? ExitCode.USAGE : ExitCode.UNAVAILABLE, reason + "; " + cause.getMessage()));
+                                rejected ? ExitCode.USAGE : ExitCode.UNAVAILABLE, explain(reason, cause)));
                     }
                 });
+    }
+
+    /** If the node says why the job did not start, the route that the trigger took is of no interest. */
+    private static String explain(String whyOverHttp, Throwable failure) {
+        Matcher refusal = NOT_STARTED.matcher(String.valueOf(failure.getMessage()));
+        if (!refusal.find()) {
+            return whyOverHttp + "; " + failure.getMessage();
+        }
+        String cause = refusal.group(1);
+        boolean lacksRedis = whyOverHttp.startsWith(FleetHistory.REDIS_UNAVAILABLE) && cause.contains("lock stores");
+        return "not started: " + (lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : cause);
     }
 
     private void start() {

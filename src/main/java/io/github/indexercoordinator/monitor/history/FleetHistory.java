@@ -37,6 +37,8 @@ public final class FleetHistory implements History {
     /** Why Redis is not used if there is none. */
     public static final String NO_REDIS = "Redis is not configured";
 
+    public static final String REDIS_UNAVAILABLE = "Redis is unavailable";
+
     /** Bounds the search for the last successes, and a replay without Redis. */
     private static final int MAX_EVENTS = 5_000;
 
@@ -102,7 +104,7 @@ public final class FleetHistory implements History {
 
     /** Why Redis is not used after this failure. */
     public static String redisUnavailable(Throwable cause) {
-        return "Redis is unavailable: " + cause.getMessage();
+        return REDIS_UNAVAILABLE + ": " + cause.getMessage();
     }
 
     /** Fails with {@link HistoryUnavailable} if no source responds. */

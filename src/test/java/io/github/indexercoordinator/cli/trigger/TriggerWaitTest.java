@@ -84,6 +84,21 @@ final class TriggerWaitTest implements TriggerWait.Source {
         assertThat(code()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Redis is unavailable: refused | its lock stores are unavailable. See /api/status, and retry later | Redis is unavailable",
+                "no node is subscribed | its lock stores are unavailable. See /api/status, and retry later | its lock stores are unavailable",
+                "Redis is unavailable: refused | no live node may run it | no live node may run it"
+            })
+    void refusalOverHttpNamesOneCause(String reason, String answer, String cause) {
+        httpAnswer =
+                Future.failedFuture("the node at URL refused the request: The job was not started: " + answer + ".");
+        wait.askNode(reason);
+        assertThat(wait.verdict().result()).isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: " + cause));
+    }
+
     @Test
     void oneConfirmationOutweighsRefusals() {
         wait = create(Optional.empty());
