@@ -8,7 +8,7 @@ import { toRun } from "./links.js";
 import { Output } from "./output.js";
 import { runsTable } from "./runstable.js";
 import { scheduleText } from "./schedule.js";
-import { canTrigger, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
+import { canTrigger, isDisabled, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
 import { judged } from "./judge.js";
 import { revoked, whySkipped } from "./words.js";
 import { ago, at, dateAndTime, left, length, local, moment } from "./times.js";
@@ -82,12 +82,14 @@ export class Details {
     const lock = indexer.lock;
     const [badge, sub] = stateWords(indexer, this.model, now);
     return [
+      ...(indexer.description ? [["Description", indexer.description]] : []),
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
       ...(indexer.removed ? [["Removed", "The job is no longer in the configuration. It is listed until this run ends."]] : []),
       ["Command", lock?.command === "" ? "none" : (lock?.command ?? "hidden until you enter the token")],
       ...(indexer.removed ? [] : [["Schedule", scheduleText(indexer)], ["Timeout", indexer.timeoutMs ? length(indexer.timeoutMs) : "none"]]),
       ...extras(indexer),
-      ...(lock?.startable === false && !indexer.removed ? [["Triggers", NOT_STARTABLE]] : []),
+      ...(isDisabled(indexer) ? [["Triggers", "skipped, because the configuration has enabled: false"]] : []),
+      ...(lock?.startable === false && !indexer.removed && !isDisabled(indexer) ? [["Triggers", NOT_STARTABLE]] : []),
       ...(lock?.lastRun && !lock.lastRun.scope ? [["Last trigger", [lock.lastRun.source, lock.lastRun.triggerId].filter(Boolean).join(", id ")]] : []),
       ...this.#waits(indexer),
       ...(indexer.usualMs ? [["Usual duration", `${length(indexer.usualMs)} (median of recent successful runs)`]] : []),
@@ -146,7 +148,7 @@ function alive(indexer, now) {
   return `${indexer.lock.holder ? `renewed ${renewed}; ` : ""}expires in ${left(rest)}`;
 }
 
-const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", reindexes: "Reindexes", nextScheduledAt: "Next scheduled" };
+const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", reindexes: "Reindexes", nextScheduledAt: "Next scheduled", nextExpectedAt: "Next expected" };
 
 function extras(indexer) {
   const all = { ...indexer.lock };

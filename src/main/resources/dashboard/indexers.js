@@ -1,7 +1,7 @@
 /* The list of indexers, what goes on first and the rest folded; redraws rows that changed, and ticks those that can be seen. */
 import { byId, say } from "./dom.js";
 import { Row } from "./row.js";
-import { has, rank, state } from "./state.js";
+import { has, isDisabled, rank, state } from "./state.js";
 
 const AT_LEAST = 40;
 const FILTER_ABOVE = 12;
@@ -39,7 +39,7 @@ export class Indexers {
     const words = byId("filter").value.trim().toLowerCase();
     const ranks = new Map([...this.model.indexers.values()].map((indexer) => [indexer, rank(indexer)]));
     const fitting = [...ranks.keys()].filter((indexer) => text(indexer).includes(words)).sort((a, b) => ranks.get(a) - ranks.get(b) || names.compare(a.id, b.id));
-    const busy = fitting.filter((indexer) => indexer.problems.length || !["ok", "idle"].includes(state(indexer))).length;
+    const busy = fitting.filter((indexer) => indexer.problems.length || !["ok", "idle", "disabled"].includes(state(indexer))).length;
     const chosen = this.#whole || words ? fitting : fitting.slice(0, Math.max(AT_LEAST, busy));
     byId("filter").hidden = this.model.indexers.size <= FILTER_ABOVE;
     byId("more").hidden = chosen.length === fitting.length;
@@ -58,7 +58,8 @@ export class Indexers {
     const count = (what, fits) => [all.filter(fits).length, what];
     const is = (...states) => (indexer) => states.includes(state(indexer));
     const counts = [...["failing", "hung", "overdue"].map((kind) => count(kind, (indexer) => has(indexer, kind))),
-      count("running", is("running", "foreign", "silent")), count("locked", is("locked")), count("waiting", is("waiting")), count("paused", is("paused"))];
+      count("running", is("running", "foreign", "silent")), count("locked", is("locked")), count("waiting", is("waiting")), count("paused", is("paused")),
+      count("disabled", isDisabled)];
     say(byId("counts"), `${all.length} total${counts.filter(([number]) => number).map(([number, what]) => ` · ${number} ${what}`).join("")}`);
   }
 
@@ -74,4 +75,4 @@ export class Indexers {
   }
 }
 
-const text = (indexer) => [indexer.id, ...indexer.groups, indexer.lock?.holder ?? ""].join(" ").toLowerCase();
+const text = (indexer) => [indexer.id, indexer.description ?? "", ...indexer.groups, indexer.lock?.holder ?? ""].join(" ").toLowerCase();

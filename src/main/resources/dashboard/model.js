@@ -69,6 +69,8 @@ export class Model {
       if (!indexer) continue;
       indexer.problems = problems.get(indexer.id) ?? [];
       indexer.usualMs = lock.usualMs;
+      // A reload can change it without changing the hash.
+      indexer.description = lock.description;
       indexer.removed = Boolean(lock.removed);
       const lookedAt = receivedAt - (lock.ageMs ?? 0);
       // A read from before the last event would undo that event.

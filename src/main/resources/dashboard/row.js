@@ -2,16 +2,15 @@
 import { el, mark, say } from "./dom.js";
 import { canCancel } from "./cancel.js";
 import { jobLink } from "./links.js";
-import { scheduleText } from "./schedule.js";
-import { state, stateWords } from "./state.js";
+import { nextText, scheduleText } from "./schedule.js";
+import { canTrigger, isDisabled, state, stateWords } from "./state.js";
 import { strip } from "./marks.js";
-import { at, moment } from "./times.js";
 import { outcome } from "./words.js";
 
 export class Row {
   #drawn = {};
 
-  /** `act(name, id)`: pause (which also resumes) · cancel */
+  /** `act(name, id)`: trigger · pause (which also resumes) · cancel */
   constructor(indexer, act) {
     this.id = indexer.id;
     this.visible = true;
@@ -22,14 +21,18 @@ export class Row {
     this.schedule = el("span");
     this.next = el("span", { class: "sub" });
     this.strip = el("div");
-    this.resumeButton = el("button", { type: "button", class: "quiet", "aria-label": `Resume ${indexer.id}`, onclick: () => act("pause", this.id), text: "Resume" });
-    this.cancelButton = el("button", { type: "button", class: "quiet", "aria-label": `Cancel ${indexer.id}`, onclick: () => act("cancel", this.id), text: "Cancel" });
+    this.description = el("div", { class: "sub description" });
+    const button = (name, text) => el("button", { type: "button", class: "quiet", "aria-label": `${text} ${this.id}`, onclick: () => act(name, this.id), text });
+    this.triggerButton = button("trigger", "Trigger");
+    this.cancelButton = button("cancel", "Cancel");
+    this.pauseButton = button("pause", "Pause");
+    this.resumeButton = button("pause", "Resume");
     this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id },
-      cell("name", "Job", jobLink(indexer.id, { class: "name" })),
+      cell("name", "Job", jobLink(indexer.id, { class: "name" }), this.description),
       cell("state", "State", this.badge, this.tags, this.sub),
       cell("schedule", "Schedule", this.schedule, this.next),
       cell("runs", "Last runs", this.strip),
-      cell("actions", "Actions", el("div", { class: "row-actions" }, this.cancelButton, this.resumeButton)));
+      cell("actions", "Actions", el("div", { class: "row-actions" }, this.triggerButton, this.cancelButton, this.pauseButton, this.resumeButton)));
   }
 
   /** All of it, where it has changed. */
@@ -39,11 +42,15 @@ export class Row {
     const last = indexer.runs[0];
     // The benchmark measures with this how soon an event becomes visible.
     mark(this.node, "data-changed-at", last ? last.end ?? last.start : null);
-    const next = at(indexer.lock?.nextScheduledAt);
+    say(this.description, indexer.description ?? "");
     say(this.schedule, indexer.removed ? "" : scheduleText(indexer));
-    say(this.next, Number.isFinite(next) ? `next ${moment(next)}` : "");
+    say(this.next, nextText(indexer));
+    // A row has room for two buttons. The job's dialog has the others.
+    const paused = Boolean(indexer.lock?.paused);
+    this.triggerButton.hidden = !canTrigger(indexer) || paused || Boolean(indexer.lock?.held);
+    this.pauseButton.hidden = indexer.removed || paused || isDisabled(indexer) || (canCancel(indexer) && !this.triggerButton.hidden);
     this.cancelButton.hidden = !canCancel(indexer);
-    this.resumeButton.hidden = indexer.removed || !indexer.lock?.paused;
+    this.resumeButton.hidden = indexer.removed || !paused;
   }
 
   /** What moves by itself. */
@@ -58,6 +65,7 @@ export class Row {
     say(this.sub, [sub, Number.isFinite(backlog) && `backlog ${backlog}`].filter(Boolean).join(" · "));
     // The list of problems has the details, so the row only names their kinds.
     const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
+    if (isDisabled(indexer) && present !== "disabled") tags.unshift("disabled");
     if (indexer.removed) tags.unshift("removed from the configuration");
     this.#once("tags", tags.join(), () => this.tags.replaceChildren(...tags.map((text) => el("span", { class: "tag", text }))));
   }

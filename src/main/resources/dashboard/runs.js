@@ -65,7 +65,7 @@ export function foldStored(runs, job, known) {
   }
   const run = runs.get(runId);
   const end = at(last.endedAt);
-  if (outcome && !run.outcome) Object.assign(run, { outcome, detail, end, durationMs: end - start });
+  if (outcome && !run.outcome) Object.assign(run, { outcome, detail, end, durationMs: last.durationMs ?? end - start });
 }
 
 /** Gives each run a lane in which no other stands at the same time: adds `lane`, returns how many lanes there are. */

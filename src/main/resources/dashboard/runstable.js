@@ -12,7 +12,7 @@ const HEADS = ["Started", "Job", "Node", "Duration", "Result", "Trigger"];
 export function runsTable(runs, now) {
   const rows = [...runs].sort((a, b) => b.start - a.start).slice(0, MOST).map((run) => el("tr", { "data-run": run.runId },
     el("td", {}, el("a", { href: toRun(run), text: moment(run.start) })),
-    ...[runName(run), mysqlOnly(run) ? `${run.node} (MySQL only)` : run.node, length((run.end ?? now) - run.start), outcome(run), whyStarted(run)]
+    ...[runName(run), mysqlOnly(run) ? `${run.node} (MySQL only)` : run.node, length(run.durationMs ?? (run.end ?? now) - run.start), outcome(run), whyStarted(run)]
       .map((text) => el("td", { text: text ?? "?" }))));
   const caption = runs.length > MOST ? el("caption", { text: `The newest ${MOST} of ${runs.length} runs.` }) : null;
   return el("table", { class: "plain" }, caption, el("thead", {}, el("tr", {}, ...HEADS.map((text) => el("th", { scope: "col", text })))), el("tbody", {}, ...rows));

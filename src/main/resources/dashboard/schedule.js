@@ -1,31 +1,45 @@
 /* Describes when a job runs. */
-import { length } from "./times.js";
+import { at, length, moment } from "./times.js";
 
 /** @typedef {{cron: string, zone: string}} Schedule */
 
 /**
  * @typedef {object} Job the job's entry in /api/overview
- * @property {Schedule | null} schedule
- * @property {Schedule | null} expectSchedule
+ * @property {Schedule[]} schedules
+ * @property {Schedule[]} expectSchedules
  * @property {number | null} expectEveryMs
  * @property {string[]} after
- * @property {{startable?: boolean} | null} lock the job's entry in /api/status
+ * @property {{startable?: boolean, nextScheduledAt?: string | null, nextExpectedAt?: string | null} | null} lock the job's entry in /api/status
  */
 
 const BROWSER_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /**
  * Names the zone unless it is the one in which the page shows times.
- * @param {Schedule} schedule
+ * @param {Schedule[]} schedules at least one, all in the same zone
  */
-const cronText = ({ cron, zone }) => (zone === BROWSER_ZONE ? cron : `${cron} (${zone})`);
+function cronText(schedules) {
+  const text = schedules.map(({ cron }) => cron).join(" and ");
+  const { zone } = schedules[0];
+  return zone === BROWSER_ZONE ? text : `${text} (${zone})`;
+}
+
+/**
+ * As in `status`, a tilde marks a run that is expected, but that no node schedules.
+ * @param {Job} job
+ */
+export function nextText({ lock }) {
+  if (lock?.nextScheduledAt) return `next ${moment(at(lock.nextScheduledAt))}`;
+  return lock?.nextExpectedAt ? `next ~${moment(at(lock.nextExpectedAt))}` : "";
+}
 
 /** @param {Job} job */
-export function scheduleText({ schedule, expectSchedule, expectEveryMs, after, lock }) {
+export function scheduleText({ schedules, expectSchedules, expectEveryMs, after, lock }) {
+  const scheduled = schedules.length > 0;
   const parts = [
-    schedule && cronText(schedule),
-    !schedule && expectSchedule && `expected ${cronText(expectSchedule)}`,
-    !schedule && expectEveryMs && `expected every ${length(expectEveryMs)}`,
+    scheduled && cronText(schedules),
+    !scheduled && expectSchedules.length > 0 && `expected ${cronText(expectSchedules)}`,
+    !scheduled && expectEveryMs && `expected every ${length(expectEveryMs)}`,
     after.length > 0 && `after ${after.join(", ")}`,
   ];
   return parts.filter(Boolean).join(", ") || (lock?.startable === false ? "none" : "when triggered");

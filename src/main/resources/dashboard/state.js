@@ -3,7 +3,7 @@ import { problemText } from "./problems.js";
 import { ago, left, length, whole } from "./times.js";
 import { outcome, revoked } from "./words.js";
 
-const ORDER = ["silent", "revoked", "unknown", "foreign", "locked", "running", "waiting", "paused", "failed", "idle"];
+const ORDER = ["silent", "revoked", "unknown", "foreign", "locked", "running", "waiting", "paused", "failed", "idle", "disabled"];
 
 /** How much of the lease is left now; null when it has no end or nobody holds it. */
 export function leaseLeft(indexer, now = Date.now()) {
@@ -26,12 +26,13 @@ export function deploymentText(model) {
 
 /**
  * running · locked (not by the job's own run) · silent (held, but not renewed in time) · foreign · revoked · unknown · waiting · failed ·
- * paused · ok (the last run succeeded) · idle
+ * disabled · paused · ok (the last run succeeded) · idle
  */
 export function state(indexer) {
   const lock = indexer.lock;
   if (lock?.held && !awaitsDeployment(indexer)) return heldState(indexer);
   if (lock && lock.held === null) return "unknown";
+  if (isDisabled(indexer)) return "disabled";
   if (lock?.paused) return "paused";
   if (lock?.state === "waiting" || lock?.waiting || indexer.queued.length) return "waiting";
   if (isFailing(indexer) || has(indexer, "overdue")) return "failed";
@@ -40,8 +41,10 @@ export function state(indexer) {
 
 const isFailing = (indexer) => indexer.lock?.state === "failing" || has(indexer, "failing");
 
+export const isDisabled = (indexer) => indexer.enabled === false;
+
 /** Whether a trigger could start the job. */
-export const canTrigger = (indexer) => !indexer.removed && indexer.lock?.startable !== false;
+export const canTrigger = (indexer) => !indexer.removed && !isDisabled(indexer) && indexer.lock?.startable !== false;
 
 function heldState(indexer) {
   if (!indexer.lock.holder) return revoked(indexer.lock.holderOwner) ? "revoked" : "foreign";
@@ -85,6 +88,7 @@ export function stateWords(indexer, model, now = Date.now()) {
     case "foreign": return ["locked externally", lock.holderOwner ?? ""];
     case "unknown": return ["unknown", last ? `${last.outcome ? `last run on ${last.node}: ${outcome(last)}` : `${last.node} started a run`}, ${ago(serverNow - (last.end ?? last.start))}` : "all lock stores are down"];
     case "waiting": return ["waiting", waitingFor(indexer, model)];
+    case "disabled": return ["disabled", lock?.state === "waiting" || lock?.retryPending ? "a pending run starts when the job is enabled" : lastRunWords(last, serverNow)];
     case "paused": return ["paused", pausedBy(lock.paused, now - lock.lookedAt)];
     case "failed": return [isFailing(indexer) ? "failing" : "overdue", lastRunWords(last, serverNow)];
     default: return [state(indexer), lastRunWords(last, serverNow)];

@@ -9,6 +9,7 @@ export function stores(model) {
   const key = JSON.stringify(all);
   if (key === drawn) return;
   drawn = key;
+  byId("legend-mysql").hidden = !model.stores.has("mysql");
   byId("stores").replaceChildren(...all.map(({ store, blind }) => el("li", { class: "store", "data-store": store.store, "data-state": store.answers ? (blind.length ? "mixed" : "up") : "down" },
     el("b", { text: `${store.store}: ${store.answers ? "up" : "down"}` }),
     el("span", { class: "sub", text: seen(model, store) }),

@@ -12,6 +12,7 @@ export function whySkipped(skip) {
     duplicate: () => "a trigger with this id had already run",
     pending: () => "a run was already queued",
     paused: () => "it was paused",
+    disabled: () => "it was disabled in the configuration",
     draining: () => `${node(skip)} was shutting down`,
     unavailable: () => `${node(skip)} could not reach the lock stores`,
     "given-up": () => "the interrupted run is not repeated; a new trigger starts the job again",
@@ -70,7 +71,7 @@ function ending(run) {
 export function whyStarted(run) {
   if (run.reason === "takeover") return `taken over from ${run.previousNode ?? "a node that died"}`;
   if (run.reason === "handoff") return `repeated after an interruption on ${run.previousNode ?? "another node"}`;
-  if (run.reason === "queued") return `queued, source: ${run.source || "unknown"}`;
+  // The reason "queued" proves no wait: a trigger may be stored just before its run starts.
   return `source: ${run.source || "unknown"}`;
 }
 

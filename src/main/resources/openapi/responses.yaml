@@ -205,7 +205,7 @@ JobInfo:
     indexer: { type: string }
     reindexes: { type: array, items: { type: string } }
     nextScheduledAt: { type: [string, "null"], format: date-time }
-    nextExpectedAt: { type: [string, "null"], format: date-time, description: The next time of expectSchedule. }
+    nextExpectedAt: { type: [string, "null"], format: date-time, description: The next time of expectSchedule. The status also considers expectEvery. }
     enabled: { type: boolean, description: A disabled job has no next times. }
     description: { type: [string, "null"], description: Plain text. }
     backlog: { type: integer, format: int64, description: Unprocessed entries in the Magento changelog. }
@@ -350,7 +350,7 @@ JobStatus:
     skipped24h: { type: [integer, "null"], format: int64, description: Skipped triggers on all nodes. Requires Redis. }
     backlogCapped: { type: boolean, description: Whether there are more entries than `backlog` counts. }
     removed: { type: boolean, description: Present and true if the job is running but no longer configured. }
-    command: { type: string, description: Requires the token. Absent for a removed job. }
+    command: { type: string, description: Quoted as for a shell. Requires the token. Absent for a removed job. }
 
 Locks:
   type: object

@@ -320,9 +320,61 @@ final class DashboardIT {
     void jobThatNoNodeCanStartOffersNoTrigger() throws Exception {
         var unused = startNodeWith("command: [], expectSchedule: '@daily'");
         page.awaitText(PRICE + " .cell-schedule", "expected @daily");
+        assertThat(page.text(PRICE + " .cell-schedule")).contains("next ~");
         page.click(PRICE + " .name");
         page.awaitText("#details [data-fact=Triggers]", "no live node can start this job");
         assertThat(dialogActions()).contains("Pause").doesNotContain("Trigger");
+    }
+
+    @Test
+    void rowOffersTriggerAndPauseOnAPhone() throws Exception {
+        page.size(390, 740);
+        open();
+        assertThat(page.value(isHidden(".key-fallback")))
+                .as("the legend's entry for MySQL is hidden")
+                .isEqualTo(true);
+        assertThat(page.value(isHidden("[aria-label='Pause price']"))).isEqualTo(false);
+        page.click("[aria-label='Trigger price']");
+        page.click("#ask form button");
+        page.awaitText(PRICE + " .badge", "running on web1");
+        page.click("[aria-label='Pause price']");
+        page.awaitText("#ask-title", "Pause price");
+    }
+
+    @Test
+    void storedTriggerIsNotCalledQueued() throws Exception {
+        open();
+        assertThat(page.value("import('./dashboard/words.js')"
+                        + ".then((words) => words.whyStarted({ reason: 'queued', source: 'schedule' }))"))
+                .isEqualTo("source: schedule");
+    }
+
+    @Test
+    void commandKeepsItsQuotes() throws Exception {
+        var unused = startNodeWith("command: \"set -a; . ./.env; bin/feed 'a b' c\"");
+        page.click("#token-button");
+        page.type("not-a-secret");
+        page.press("Enter");
+        page.click(PRICE + " .name");
+        page.awaitText("#details [data-fact=Command]", "bin/feed");
+        assertThat(page.text("#details [data-fact=Command]"))
+                .isEqualTo("/bin/sh -c 'set -a; . ./.env; bin/feed '\\''a b'\\'' c'");
+    }
+
+    @Test
+    void disabledJobShowsItsDescriptionAndAllSchedules() throws Exception {
+        Node disabled = startNodeWith("enabled: false, description: '<b>Prices</b>',"
+                + " schedule: ['0,30 6 * * *', '@weekly'], scheduleZone: Asia/Tokyo");
+        assertThat(page.text(PRICE + " .badge")).isEqualTo("disabled");
+        assertThat(page.text(PRICE + " .description")).isEqualTo("<b>Prices</b>");
+        assertThat(page.text(PRICE + " .cell-schedule")).isEqualTo("0,30 6 * * * and @weekly (Asia/Tokyo)");
+
+        disabled.request("price", "t-1");
+        page.click(PRICE + " .name");
+        page.awaitText("#details [data-fact=Description]", "<b>Prices</b>");
+        page.click("#details summary");
+        page.awaitText("#details", "it was disabled");
+        assertThat(dialogActions()).doesNotContain("Trigger");
     }
 
     @Test

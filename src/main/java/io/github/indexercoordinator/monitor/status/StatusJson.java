@@ -5,6 +5,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Reservation;
+import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -93,7 +94,16 @@ final class StatusJson {
                 .put("gone", fleet.nodes().map(StatusJson::gone).orElse(null))
                 .put("nodeNotes", new JsonArray(nodeNotes()))
                 .put("deploymentWaitingOn", deploymentWaitingOn().orElse(null));
-        return new StatusReport(json, outlook());
+        StatusReport.Outlook outlook = outlook();
+        for (JsonFields job : new JsonFields(json).objects("indexers")) {
+            Instant due = outlook.expectedRuns().get(job.text("indexer"));
+            if (due != null
+                    && job.text("nextScheduledAt").isEmpty()
+                    && job.text("nextExpectedAt").isEmpty()) {
+                job.json().put("nextExpectedAt", due.toString());
+            }
+        }
+        return new StatusReport(json, outlook);
     }
 
     private StatusReport.Outlook outlook() {

@@ -11,8 +11,10 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** {@code GET /api/status}: the node's {@link StatusReport}. Output and commands require the token. */
 public final class StatusRoutes implements HttpRoutes {
@@ -61,9 +63,15 @@ public final class StatusRoutes implements HttpRoutes {
         JsonObject json = answer.report().toJson();
         for (JsonFields job : new JsonFields(json).objects("indexers")) {
             Optional.ofNullable(answer.configuration().indexers().get(job.text("indexer")))
-                    .ifPresent(settings ->
-                            job.json().put("command", String.join(" ", redactor.command(settings.command()))));
+                    .ifPresent(settings -> job.json().put("command", shellLine(redactor.command(settings.command()))));
         }
         return json;
+    }
+
+    /** Quotes the arguments that a shell would split or interpret. */
+    private static String shellLine(List<String> arguments) {
+        return arguments.stream()
+                .map(word -> word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 }
