@@ -223,8 +223,9 @@ final class MonitoredFleet implements AutoCloseable {
         assertThat(webhookMessages()).containsExactlyInAnyOrderElementsOf(expectedNotifications);
         assertThat(countInMails("Next step: ")).isEqualTo(expectedNotifications.size() / 2);
         int removed = 2; // The forgotten node and the cancelled run have not recovered.
-        assertThat(countInMails("No longer applies")).isEqualTo(removed);
-        assertThat(countInMails("Resolved: ")).isEqualTo(expectedNotifications.size() / 2 - removed);
+        assertThat(countInMails("No longer applies")).isEqualTo(1);
+        assertThat(countInMails("Cancelled by ")).isEqualTo(1);
+        assertThat(countInMails("Resolved")).isEqualTo(expectedNotifications.size() / 2 - removed);
     }
 
     /** Stops a node cleanly and starts it again. */

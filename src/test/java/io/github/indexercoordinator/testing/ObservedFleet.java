@@ -112,6 +112,11 @@ public final class ObservedFleet {
         return List.copyOf(messages);
     }
 
+    /** The text of the first node's newest message. */
+    public String lastMail() {
+        return monitors.values().iterator().next().lastMail();
+    }
+
     public void pause(String job, Duration length) {
         Eventually.answer(fleet.operations().pause(job, new Pause.Order(length, "ops", "")));
     }

@@ -32,6 +32,7 @@ public final class VirtualMonitor {
     private final PollerBridge monitor;
     private final RecordingNotifier notifier;
     private boolean stopped;
+    private String lastMail = "";
 
     /** @param target receives {@code opened KIND SUBJECT}, also for a reminder, or {@code RESOLUTION KIND SUBJECT} */
     public VirtualMonitor(
@@ -45,12 +46,11 @@ public final class VirtualMonitor {
         this.interval = interval;
         String name = live.current().node();
         monitor = poller(live, fleet.operations(), records, fleet.time(), fleet.wallClock());
-        notifier = new RecordingNotifier(
-                records,
-                name,
-                fleet.wallClock(),
-                message -> target.accept(
-                        message.resolution().map(Resolution::label).orElse("opened") + " " + label(message.problem())));
+        notifier = new RecordingNotifier(records, name, fleet.wallClock(), message -> {
+            lastMail = message.mail();
+            target.accept(
+                    message.resolution().map(Resolution::label).orElse("opened") + " " + label(message.problem()));
+        });
         pollRegularly();
     }
 
@@ -89,6 +89,10 @@ public final class VirtualMonitor {
 
     void reload(Configuration next) {
         live.replace(next);
+    }
+
+    String lastMail() {
+        return lastMail;
     }
 
     HealthReport report() {

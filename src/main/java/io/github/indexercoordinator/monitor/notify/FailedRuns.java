@@ -69,7 +69,7 @@ public record FailedRuns(
         return records.read(KIND, item.problem().subject())
                 .map(stored -> stored.map(record -> FailedRun.fromJson(record.value()))
                         .filter(run -> run.id().equals(runId)))
-                .map(run -> new Notification.Item(item.problem(), item.resolution(), run))
+                .map(run -> new Notification.Item(item.problem(), item.ending(), run))
                 .otherwise(item);
     }
 }

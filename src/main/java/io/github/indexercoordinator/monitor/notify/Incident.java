@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.notify;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.Silence;
+import io.github.indexercoordinator.monitor.notify.Notification.Ending;
 import io.github.indexercoordinator.monitor.rules.HealthRules;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.vertx.core.json.JsonObject;
@@ -43,8 +44,6 @@ final class Incident {
 
     /** What a new sender must know. The problem's text is left out, because it changes often. */
     record Progress(Phase phase, Instant phaseAt, int flaps, Optional<Problem.Severity> announced) {}
-
-    private record Ending(Instant at, Resolution resolution) {}
 
     private Problem problem;
     private Phase phase = Phase.NEW;
@@ -90,9 +89,9 @@ final class Incident {
         return new Progress(phase, phaseAt, flaps, announced);
     }
 
-    /** Why the problem has ended; empty while it exists. */
-    Optional<Resolution> resolution() {
-        return ending.map(Ending::resolution);
+    /** How the problem has ended; empty while it exists. */
+    Optional<Ending> ending() {
+        return ending;
     }
 
     /** Whether this incident is about an earlier event of the same kind and subject. */
@@ -137,13 +136,14 @@ final class Incident {
     }
 
     /** A problem that clears within the batch window, such as a reconnect, is not sent. A failed run always is. */
-    void cleared(Resolution resolution, Instant now) {
+    void cleared(Resolution resolution, Optional<String> cancelledBy, Instant now) {
         // The cause of the end can show a moment later than the end, for example the failure of a run that hung.
         ending = Optional.of(new Ending(
                 ending.map(Ending::at).orElse(now),
                 ending.map(Ending::resolution)
                         .filter(first -> first == Resolution.RECOVERED && resolution != Resolution.REPLACED)
-                        .orElse(resolution)));
+                        .orElse(resolution),
+                ending.flatMap(Ending::cancelledBy).or(() -> cancelledBy)));
         if (phase == Phase.NEW
                 && (muted || isTentative(now) || now.isAfter(ending.get().at().plus(SENT_AFTER_END)))) {
             // It keeps the count of earlier flaps. Without any, it is forgotten, because the target never knew of it.

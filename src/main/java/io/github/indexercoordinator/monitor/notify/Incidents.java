@@ -43,7 +43,7 @@ final class Incidents {
             if (resolution == Resolution.UNKNOWN) {
                 incident.uncertain();
             } else {
-                incident.cleared(resolution, now);
+                incident.cleared(resolution, report.cancelledBy().apply(incident.problem()), now);
             }
         });
         byKey.values().removeIf(incident -> incident.isObsolete(now));
@@ -84,7 +84,7 @@ final class Incidents {
                         .reversed())
                 .map(incident -> new Notification.Item(
                         incident.problem(),
-                        incident.resolution().filter(end -> status == Notification.Status.RESOLVED),
+                        incident.ending().filter(end -> status == Notification.Status.RESOLVED),
                         Optional.empty()))
                 .toList();
     }

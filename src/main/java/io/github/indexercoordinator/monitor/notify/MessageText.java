@@ -1,16 +1,21 @@
 package io.github.indexercoordinator.monitor.notify;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -21,13 +26,17 @@ import java.util.stream.Collectors;
  *
  * @param node the sender
  * @param dashboard the dashboard's public URL, or empty
- * @param isJob whether a subject has a page in the dashboard
+ * @param jobs the description of each job, which may be empty, by its name
  */
-record MessageText(String node, String dashboard, Predicate<String> isJob, NextStep nextStep) {
+record MessageText(String node, String dashboard, Map<String, String> jobs, NextStep nextStep) {
     static final int MAX_DESCRIBED = 20;
 
     /** Discord's limit is 2,000 characters, the lowest among the chat services. */
     private static final int MAX_CHAT_LENGTH = 1_900;
+
+    private static final int SHORT_DESCRIPTION = 100;
+
+    private static final Set<ProblemKind> OUTAGES = Set.of(ProblemKind.STORE_DOWN, ProblemKind.NODE_GONE);
 
     /** Where a mention or a link starts. Mattermost and Discord interpret them even if formatting is off. */
     private static final Pattern MARKUP = Pattern.compile("(?<=@)|(?<=<)(?=[!#@]|\\w+:)|(?<=])(?=\\()");
@@ -46,7 +55,9 @@ record MessageText(String node, String dashboard, Predicate<String> isJob, NextS
         return new MessageText(
                 configuration.node(),
                 configuration.http().publicUrl(),
-                configuration.indexers()::containsKey,
+                configuration.indexers().values().stream()
+                        .collect(Collectors.toMap(
+                                IndexerSettings::id, job -> job.policy().description())),
                 NextStep.ofThisProcess(configuration));
     }
 
@@ -121,22 +132,49 @@ record MessageText(String node, String dashboard, Predicate<String> isJob, NextS
         Problem problem = item.problem();
         if (detail == Detail.SUBJECT) {
             return PrintableText.escaped(problem.subject() + " (" + problem.kind()
-                    + item.resolution().map(end -> ", " + end.label()).orElse("") + ")");
+                    + item.ending().map(end -> ", " + end.label()).orElse("") + ")");
         }
         List<String> lines = new ArrayList<>(
-                List.of(item.resolution().map(MessageText::heading).orElse("") + problem.summary()));
+                List.of(item.ending().map(end -> ended(problem, end)).orElse(problem.summary())));
+        if (detail != Detail.SUMMARY) { // In a chat, a long description must not displace the error and the next step.
+            description(problem)
+                    .map(text -> detail == Detail.LAST_LINES ? text : ShortOutput.line(text, SHORT_DESCRIPTION))
+                    .ifPresent(text -> lines.add("Description: " + text));
+        }
         if (item.resolution().isEmpty() && detail != Detail.SUMMARY) {
             lines.addAll(facts(item, detail));
         }
         return lines.stream().map(PrintableText::escaped).collect(Collectors.joining("\n"));
     }
 
+    /** The job's description on one line. A store or a node may share its name with a job. */
+    private Optional<String> description(Problem problem) {
+        return Optional.ofNullable(jobs.get(problem.subject()))
+                .filter(text -> !text.isBlank() && OUTAGES.stream().noneMatch(problem::is))
+                .map(text -> text.strip().replaceAll("\\s+", " "));
+    }
+
+    /** A summary is in the present tense, so it is marked as past or left out. */
+    private static String ended(Problem problem, Notification.Ending end) {
+        if (end.resolution() == Resolution.RECOVERED && OUTAGES.stream().anyMatch(problem::is)) {
+            String after = problem.since()
+                    .filter(end.at()::isAfter)
+                    .map(since -> " after " + TimeText.of(Duration.between(since, end.at())))
+                    .orElse("");
+            return "Resolved: " + problem.subject() + " is back" + after + ".";
+        }
+        String heading = end.cancelledBy()
+                .map(operator -> "Cancelled by " + operator)
+                .orElseGet(() -> heading(end.resolution()));
+        return heading + ". The problem was: " + problem.summary();
+    }
+
     private static String heading(Resolution resolution) {
         return switch (resolution) {
-            case RECOVERED -> "Resolved: ";
-            case REMOVED -> "No longer applies, because its job, node, store, run or target was removed or cancelled: ";
-            case REPLACED -> "Replaced by a different problem: ";
-            case EXPIRED, UNKNOWN -> "No longer listed, but not known to be fixed: ";
+            case RECOVERED -> "Resolved";
+            case REMOVED -> "No longer applies";
+            case REPLACED -> "Replaced by a different problem";
+            case EXPIRED, UNKNOWN -> "No longer listed, but not known to be fixed";
         };
     }
 
@@ -167,7 +205,7 @@ record MessageText(String node, String dashboard, Predicate<String> isJob, NextS
 
     private Optional<String> link(Problem problem) {
         String runId = problem.notes().runId();
-        String page = isJob.test(problem.subject())
+        String page = jobs.containsKey(problem.subject())
                 ? "#/jobs/" + problem.subject() + (runId.isEmpty() ? "" : "/runs/" + runId)
                 : "";
         return dashboard.isEmpty() ? Optional.empty() : Optional.of(dashboard + page);

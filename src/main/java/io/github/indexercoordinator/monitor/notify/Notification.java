@@ -4,6 +4,7 @@ import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.Resolution;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,10 +28,26 @@ record Notification(Status status, List<Item> items) {
     /**
      * One problem of a message.
      *
-     * @param resolution present in a message with the status {@code RESOLVED}
+     * @param ending present in a message with the status {@code RESOLVED}
      * @param run the details of the failed run that the problem is about, if they are stored
      */
-    record Item(Problem problem, Optional<Resolution> resolution, Optional<FailedRun> run) {}
+    record Item(Problem problem, Optional<Ending> ending, Optional<FailedRun> run) {
+        Optional<Resolution> resolution() {
+            return ending.map(Ending::resolution);
+        }
+    }
+
+    /**
+     * How a problem has ended.
+     *
+     * @param at when the sender first saw that
+     */
+    record Ending(Instant at, Resolution resolution, Optional<String> cancelledBy) {
+        /** One word for people. Programs receive the resolution. */
+        String label() {
+            return cancelledBy.isPresent() ? "cancelled" : resolution.label();
+        }
+    }
 
     static Notification opened(Problem problem) {
         return new Notification(Status.OPENED, List.of(new Item(problem, Optional.empty(), Optional.empty())));
@@ -48,8 +65,9 @@ record Notification(Status status, List<Item> items) {
                     "[indexer-coordinator] test message from " + first.problem().subject());
         }
         String heading = status == Status.OPENED ? first.problem().severity().label() : status.label();
-        String how = first.resolution()
-                .filter(end -> end != Resolution.RECOVERED)
+        String how = first.ending()
+                .filter(end -> end.resolution() != Resolution.RECOVERED
+                        || end.cancelledBy().isPresent())
                 .map(end -> ", " + end.label())
                 .orElse("");
         String others = items.size() > 1 ? " and " + (items.size() - 1) + " more" : "";

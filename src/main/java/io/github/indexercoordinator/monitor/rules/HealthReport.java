@@ -4,6 +4,7 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -17,6 +18,7 @@ import java.util.function.Function;
  * @param heartbeatSkipped whether a heartbeat was unreadable, and with it the problems that its node reports
  * @param occurrences recent events that each deserve a message, whether or not they are still among the problems
  * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
+ * @param cancelledBy names the operator who ended an earlier problem by cancelling its run
  */
 public record HealthReport(
         Instant at,
@@ -26,7 +28,8 @@ public record HealthReport(
         boolean quorumLost,
         boolean heartbeatSkipped,
         List<Problem> occurrences,
-        Function<Problem, Resolution> resolutions) {
+        Function<Problem, Resolution> resolutions,
+        Function<Problem, Optional<String>> cancelledBy) {
     /** How long an event stays among the occurrences. Notifiers must remember a sent one for longer. */
     public static final Duration RECENT = Duration.ofMinutes(30);
 
@@ -49,6 +52,6 @@ public record HealthReport(
     /** This report for a reader that knows more about why some problems have ended. */
     public HealthReport withResolutions(Function<Problem, Resolution> changed) {
         return new HealthReport(
-                at, problems, unknownKinds, unknown, quorumLost, heartbeatSkipped, occurrences, changed);
+                at, problems, unknownKinds, unknown, quorumLost, heartbeatSkipped, occurrences, changed, cancelledBy);
     }
 }

@@ -91,6 +91,7 @@ public final class HealthRules {
             }
         });
         List<Problem> problems = withSilences(results.problems.values(), fleet);
+        Resolutions resolutions = new Resolutions(fleet, problems);
         return new HealthReport(
                 fleet.at(),
                 problems,
@@ -99,7 +100,8 @@ public final class HealthRules {
                 !fleet.hasQuorum(),
                 !fleet.skippedNames(MemberRegistry.KIND).isEmpty(),
                 withSilences(results.occurrences, fleet),
-                new Resolutions(fleet, problems)::of);
+                resolutions::of,
+                resolutions::cancelledBy);
     }
 
     /** Marks the silenced problems, and sorts all of them, the most severe first. */

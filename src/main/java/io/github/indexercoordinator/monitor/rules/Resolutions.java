@@ -1,8 +1,11 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.KilledChildren;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
@@ -91,6 +94,30 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             // A past event cannot recover, so its subject or its record is gone.
             case OVERLAP, TEST -> Resolution.REMOVED;
         };
+    }
+
+    /** Who cancelled the run that an ended problem was about. The name is known only for a run that was stopped. */
+    Optional<String> cancelledBy(Problem ended) {
+        List<Ledger> ledgers = fleet.locks()
+                .filter(lock -> Subjects.ofLock(lock.name()).equals(ended.subject()))
+                .map(LockStatus::ledger)
+                .toList();
+        if (ended.is(ProblemKind.HUNG)) {
+            return ledgers.stream()
+                    .map(ledger -> ledger.last().info())
+                    .filter(run ->
+                            run.outcome().equals(RunOutcome.REVOKED) && run.startedAtMillis() == sinceMillis(ended))
+                    .map(RunInfo::detail)
+                    .findFirst();
+        }
+        boolean wasPending =
+                ended.is(ProblemKind.INTERRUPTED) || OF_A_WAIT.stream().anyMatch(ended::is);
+        return ledgers.stream()
+                .map(Cancellation::lastTime)
+                .filter(at -> wasPending && ended.since().filter(at::isAfter).isPresent())
+                .filter(at -> of(ended) == Resolution.REMOVED)
+                .map(at -> "an operator")
+                .findFirst();
     }
 
     /** A ledger that lacks a problem proves nothing while one of its copies cannot be read. */

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,7 +237,8 @@ final class TwoStoresTest {
                 /* quorumLost= */ false,
                 /* heartbeatSkipped= */ false,
                 List.of(),
-                ended -> Resolution.RECOVERED);
+                ended -> Resolution.RECOVERED,
+                ended -> Optional.empty());
     }
 
     private List<Problem> outages(String store) {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,10 @@ final class DocumentedPayloadIT {
 
     private final MarkdownPage page = MarkdownPage.read(Path.of("docs/reference/notifications.md"));
     private final MessageText text = new MessageText(
-            "web1", "https://ops.example.com/coordinator/", "feed"::equals, new NextStep("root", Path.of("/c.yaml")));
+            "web1",
+            "https://ops.example.com/coordinator/",
+            Map.of("feed", ""),
+            new NextStep("root", Path.of("/c.yaml")));
     private final Vertx vertx = Vertx.vertx();
     private final NotificationSink sink = new NotificationSink();
     private final Path folder;
@@ -100,7 +104,10 @@ final class DocumentedPayloadIT {
     }
 
     private static Notification.Item item(Problem problem, Optional<Resolution> resolution) {
-        return new Notification.Item(problem, resolution, Optional.empty());
+        return new Notification.Item(
+                problem,
+                resolution.map(how -> new Notification.Ending(Instant.EPOCH, how, Optional.empty())),
+                Optional.empty());
     }
 
     private static void assumeTools() {

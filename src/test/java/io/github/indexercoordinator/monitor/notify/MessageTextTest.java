@@ -2,13 +2,16 @@ package io.github.indexercoordinator.monitor.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +22,7 @@ final class MessageTextTest {
     private final MessageText text = new MessageText(
             "web1",
             "https://ops.example.com/jobs/",
-            "feed"::equals,
+            Map.of("feed", ""),
             new NextStep("www-data", Path.of("/etc/indexer-coordinator/coordinator.yaml")));
 
     @Test
@@ -81,6 +84,19 @@ final class MessageTextTest {
     }
 
     @Test
+    void descriptionIsOneLineOfPlainText() throws Exception {
+        MessageText described = MessageText.of(
+                Fleet.configuration("web1", "indexers: { feed: { description: \"Prices for\\n@channel\\n\" } }"));
+        Notification message =
+                Notification.opened(Problem.critical(ProblemKind.FAILING, "feed", "feed failed", "Retry"));
+
+        assertThat(described.forMail(message)).contains("feed failed\nDescription: Prices for @channel\nSeverity");
+        assertThat(described.forSlack(message).getString("text"))
+                .contains("Prices for")
+                .doesNotContain("@channel");
+    }
+
+    @Test
     void outputCannotMentionOrLinkInChat() {
         Notification message =
                 Notification.opened(Problem.critical(ProblemKind.FAILING, "feed", "feed failed", "Read the log")
@@ -94,8 +110,8 @@ final class MessageTextTest {
 
     @ParameterizedTest
     @CsvSource({
-        "RECOVERED, Resolved: feed",
-        "EXPIRED, not known to be fixed: feed",
+        "RECOVERED, Resolved. The problem was: feed",
+        "EXPIRED, not known to be fixed. The problem was: feed",
         "REPLACED, Replaced by",
         "REMOVED, No longer applies"
     })
@@ -103,7 +119,10 @@ final class MessageTextTest {
         Problem problem = Problem.warning(ProblemKind.HUNG, "feed", "feed hangs", "Cancel it");
         JsonObject json = text.forProgram(new Notification(
                 Notification.Status.RESOLVED,
-                List.of(new Notification.Item(problem, Optional.of(resolution), Optional.empty()))));
+                List.of(new Notification.Item(
+                        problem,
+                        Optional.of(new Notification.Ending(Instant.EPOCH, resolution, Optional.empty())),
+                        Optional.empty()))));
 
         assertThat(json.getString("status")).isEqualTo("resolved");
         assertThat(json.getString("resolution")).isEqualTo(resolution.label());

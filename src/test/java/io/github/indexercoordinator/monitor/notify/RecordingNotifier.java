@@ -6,16 +6,20 @@ import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.vertx.core.Future;
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A node's real notifier for one target, which accepts every message and passes its problems to a recorder. */
 public final class RecordingNotifier {
+    static final MessageText TEXT = new MessageText("web1", "", Map.of(), new NextStep("", Path.of("/c.yaml")));
+
     private final TargetNotifier notifier;
 
     /** One problem of a delivered message. */
-    public record Message(Problem problem, Optional<Resolution> resolution) {
+    public record Message(Problem problem, Optional<Resolution> resolution, String mail) {
         public boolean resolved() {
             return resolution.isPresent();
         }
@@ -23,7 +27,10 @@ public final class RecordingNotifier {
 
     public RecordingNotifier(SharedRecords records, String node, InstantSource clock, Consumer<Message> recorder) {
         Channel channel = new Channel("recorder", "recorder", 1, notification -> {
-            notification.items().forEach(item -> recorder.accept(new Message(item.problem(), item.resolution())));
+            notification
+                    .items()
+                    .forEach(item -> recorder.accept(
+                            new Message(item.problem(), item.resolution(), TEXT.forMail(notification))));
             return Future.succeededFuture(Optional.empty());
         });
         notifier = new TargetNotifier(channel, records, Future::succeededFuture, node, clock);

@@ -48,6 +48,19 @@ final class TargetNotifierTest {
     private Optional<String> rejected = Optional.empty();
 
     @Test
+    void recoveryMailSaysHowLongTheStoreWasDown() {
+        pass(
+                28,
+                Problem.critical(ProblemKind.STORE_DOWN, "redis", "redis is down, so no job can start", "")
+                        .withSince(now.plusSeconds(1)));
+        pass(60);
+
+        assertThat(RecordingNotifier.TEXT.forMail(received.get(1)))
+                .contains("Resolved: redis is back after 28 s.")
+                .doesNotContain("is down");
+    }
+
+    @Test
     void reconnectIsNotSentButABriefFailureIs() {
         pass(10);
         pass(1, Problem.warning(ProblemKind.STORE_DOWN, "mysql", "MySQL is down.", "Start it."), failing("feed", 1));
@@ -318,7 +331,8 @@ final class TargetNotifierTest {
                         false,
                         false,
                         List.of(event),
-                        ended -> Resolution.RECOVERED));
+                        ended -> Resolution.RECOVERED,
+                        ended -> Optional.empty()));
         pass(120);
 
         assertThat(received).isEmpty();
@@ -419,7 +433,8 @@ final class TargetNotifierTest {
                 quorumLost,
                 /* heartbeatSkipped= */ false,
                 List.of(),
-                ended -> Resolution.RECOVERED);
+                ended -> Resolution.RECOVERED,
+                ended -> Optional.empty());
     }
 
     private void pass(int seconds, HealthReport report) {

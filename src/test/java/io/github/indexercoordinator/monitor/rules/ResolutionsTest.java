@@ -56,6 +56,36 @@ final class ResolutionsTest {
                 .endsWith("expired exec-failed deployment");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void cancelledHungRunNamesTheOperator(int earlierExitCode) throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { hungAfter: 1m } }");
+        fleet.trigger("web1", "a", "t1");
+        fleet.exit(0, earlierExitCode);
+        fleet.advanceSeconds(60);
+        fleet.trigger("web1", "a", "t2");
+        fleet.advanceSeconds(100);
+        shop.cancel("a");
+        fleet.advanceSeconds(15);
+        fleet.exit(1, 143);
+        fleet.advanceSeconds(60);
+
+        assertThat(shop.lastMail())
+                .contains("resolved: a (hung, cancelled)", "Cancelled by ops. The problem was: a has been running");
+    }
+
+    @Test
+    void dismissedMissedRunIsCalledCancelled() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
+        shop.pause("a", Duration.ofMinutes(1));
+        fleet.trigger("web1", "a", "t1");
+        fleet.advanceSeconds(20 * 60);
+        shop.cancel("a");
+        fleet.advanceSeconds(60);
+
+        assertThat(shop.lastMail()).contains("(missed-run, cancelled)", "Cancelled by an operator.");
+    }
+
     @Test
     void overdueJobRecoversWhenItRuns() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { expectEvery: 1m } }");
