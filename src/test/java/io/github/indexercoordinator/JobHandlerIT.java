@@ -132,7 +132,8 @@ final class JobHandlerIT {
                 "the node knows that it is alone",
                 () -> command(plain, 0, "status").contains("plain"));
         assertThat(plain.trigger("report")).isEqualTo("skipped not-eligible");
-        assertThat(command(plain, 69, "trigger", "--slot=24h", "report")).contains("Java handler");
+        assertThat(command(plain, 69, "trigger", "--slot=24h", "report"))
+                .contains("run its crontab line", "Java application");
         assertThat(command(plain, 0, "status", "--json")).doesNotContain("no-nodes", "missed-run");
 
         start("app", yaml, Map.of("report", context -> Future.succeededFuture()));
@@ -250,7 +251,7 @@ final class JobHandlerIT {
         }
         eventually(
                 "a trigger is left to other nodes", () -> app.trigger("report").equals("queued nodes"));
-        pollSlowly("the fleet reports it", () -> command(app, 0, "status").contains("No node can run the handler"));
+        pollSlowly("the fleet reports it", () -> command(app, 0, "status").contains(", which has no command"));
         assertThat(calls).hasSize(1);
 
         first.result().complete();

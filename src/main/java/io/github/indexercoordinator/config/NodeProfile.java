@@ -16,8 +16,8 @@ public record NodeProfile(String name, Set<String> handlers) {
 
     /** Explains why a trigger was skipped by every node. */
     public static final String NO_ELIGIBLE_NODE =
-            "no running node can start this job; with command: [], run it with exec or give a node its Java handler,"
-                    + " and otherwise check its nodes setting";
+            "no running node can start this job; with command: [], run its crontab line (or start the Java application"
+                    + " that runs it), and otherwise check its nodes setting";
 
     public NodeProfile {
         handlers = Set.copyOf(handlers);
@@ -64,5 +64,13 @@ public record NodeProfile(String name, Set<String> handlers) {
             }
         }
         return messages;
+    }
+
+    /**
+     * Whether nodes start the job without a trigger. Its {@code retries} do not count: they may come from {@code defaults}, and
+     * never repeat an {@code exec}.
+     */
+    public static boolean isStartedByNodes(IndexerSettings job) {
+        return job.schedule().isPresent() || !job.policy().after().isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.fleet;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.NodeProfile;
 import java.util.List;
 
 /** Tells an operator how to make up for a job's missed run. */
@@ -15,7 +16,9 @@ public final class RunAdvice {
         if (!isCrontabLine(job)) {
             return trigger;
         }
-        return job.hasCommand() ? "run its crontab line" : "run its crontab line, or if it has a handler: " + trigger;
+        return job.hasCommand()
+                ? "run its crontab line"
+                : "run its crontab line, or if a Java application runs it: " + trigger;
     }
 
     /** The same for a job that is paused. */
@@ -24,6 +27,6 @@ public final class RunAdvice {
     }
 
     private static boolean isCrontabLine(IndexerSettings job) {
-        return job.command().equals(PLACEHOLDER) || (!job.hasCommand() && !job.hasAutomaticRuns());
+        return job.command().equals(PLACEHOLDER) || (!job.hasCommand() && !NodeProfile.isStartedByNodes(job));
     }
 }

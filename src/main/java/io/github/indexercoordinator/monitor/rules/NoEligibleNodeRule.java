@@ -3,6 +3,8 @@ package io.github.indexercoordinator.monitor.rules;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.NodeSelector;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -38,11 +40,17 @@ final class NoEligibleNodeRule extends NodeRule {
         }
     }
 
-    /** False for a job without a command that may be only a lock for {@code exec}. */
+    /** False for a disabled job, and for one without a command that may be only a lock for {@code exec}. */
     static boolean needsNode(JobStatus job) {
-        return job.settings().hasCommand()
-                || job.settings().hasAutomaticRuns()
-                || job.lock().ledger().hasPendingRun();
+        IndexerSettings settings = job.settings();
+        Ledger ledger = job.lock().ledger();
+        boolean awaitsRetry = !settings.policy().retries().isEmpty()
+                && Retry.outstanding(ledger).isPresent();
+        return settings.policy().enabled()
+                && (settings.hasCommand()
+                        || NodeProfile.isStartedByNodes(settings)
+                        || ledger.hasPendingRun()
+                        || awaitsRetry);
     }
 
     private Problem problem(IndexerSettings job) {
@@ -57,10 +65,10 @@ final class NoEligibleNodeRule extends NodeRule {
                 : Problem.critical(
                         kind(),
                         job.id(),
-                        "No node can run the handler of " + job.id() + listed,
-                        "Start the application that has the handler,"
-                                + " or restart it if its log says that the handler has not stopped."
-                                + " If cron starts this job, remove its schedule, retries and after, and set expectSchedule");
+                        "No node can run " + job.id() + ", which has no command" + listed,
+                        "If cron starts this job, remove its schedule and after, set expectSchedule, and cancel any"
+                                + " pending run. If a Java application runs it, start that application,"
+                                + " or restart it if its log says that a run has not stopped");
     }
 
     private static boolean includes(List<Member> members, IndexerSettings job) {

@@ -41,8 +41,7 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
         for (IndexerSettings job : configuration.indexers().values()) {
             if (!job.hasCommand()) {
                 findings.add(Finding.ok(
-                        "command",
-                        job.id() + " has no command; it runs only under exec or on a node with its Java handler"));
+                        "command", job.id() + " has no command; its crontab line or application supplies the work"));
             } else if (configuration.isLockOnly(job) && of(start(job), job.id()).grade() == Finding.Grade.PROBLEM) {
                 findings.add(Finding.ok(
                         "command",

@@ -41,7 +41,7 @@ final class JobPolicyRulesTest {
     @Test
     void jobWithoutACommandNeedsAHandlerOnlyForAutomaticRuns() throws Exception {
         assertThat(new SnapshotBuilder("command: []").problems()).isEmpty();
-        SnapshotBuilder fleet = new SnapshotBuilder("command: [], retries: [1m]");
+        SnapshotBuilder fleet = new SnapshotBuilder("command: [], schedule: '0 3 * * *'");
         assertThat(fleet.problems()).isEqualTo("no-nodes price");
 
         fleet.node("web2", Duration.ZERO, fleet.configuration, JsonObject.of("handlers", JsonArray.of("price")));
@@ -56,7 +56,7 @@ final class JobPolicyRulesTest {
                 .add("price");
         JsonObject heartbeat = NodeReport.fromJson(new JsonFields(JsonObject.of("handlers", handlers)))
                 .toJson();
-        SnapshotBuilder fleet = new SnapshotBuilder("command: [], retries: [1m]");
+        SnapshotBuilder fleet = new SnapshotBuilder("command: [], schedule: '0 3 * * *'");
         fleet.node("web2", Duration.ZERO, fleet.configuration, heartbeat);
 
         assertThat(heartbeat.toBuffer().length()).isLessThan(Limits.RECORD_BYTES);
