@@ -10,6 +10,8 @@ import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.time.Instant;
+import java.util.function.BiConsumer;
 
 /**
  * Hosts the Unix socket through which local programs take locks and send triggers. It has its own Vert.x instance and
@@ -42,6 +44,7 @@ final class LocalSocket {
             NodeStatus status,
             RunPings pings,
             EventPublisher execHistory,
+            BiConsumer<String, Instant> missedSlots,
             Context nodeContext) {
         HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
                 ? new SocketStatusText(status, live.redactor(), vertx)
@@ -50,7 +53,7 @@ final class LocalSocket {
                 live,
                 settings,
                 new DoorVerticle.Stores(
-                        stores().locks(), stores().health(), stores().sessions(host.clock()), execHistory),
+                        stores().locks(), stores().health(), stores().sessions(host.clock()), execHistory, missedSlots),
                 host.launcher(),
                 pings,
                 host.clock(),

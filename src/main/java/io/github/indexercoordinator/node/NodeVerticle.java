@@ -171,7 +171,12 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> withSocket(
                         node,
                         socket -> socket.listen(
-                                node.triggers, node.status, node.pings, node.history::recordExec, context)))
+                                node.triggers,
+                                node.status,
+                                node.pings,
+                                node.history::recordExec,
+                                node.fleet.monitor()::slotMissed,
+                                context)))
                 .compose(listening -> node.stores.redis().checkSetup())
                 // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
                 .compose(checked -> deploy(node.fleet.monitor(), NodeMonitoring.deployment(), reporters))

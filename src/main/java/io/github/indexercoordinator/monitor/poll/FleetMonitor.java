@@ -18,6 +18,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -207,5 +208,10 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
                 LOG.error("a health listener failed", e);
             }
         }
+    }
+
+    /** Notes that an {@code exec --slot} found the lock stores down. Thread-safe. */
+    public void slotMissed(String job, Instant dueAt) {
+        onContext(() -> poller.slotMissed(job, dueAt));
     }
 }

@@ -20,6 +20,7 @@ import io.github.indexercoordinator.store.redis.RedisLockStore;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -88,6 +89,10 @@ final class FleetPoller {
     /** Thread-safe. */
     void storesChanged() {
         storesChanged.set(true);
+    }
+
+    void slotMissed(String job, Instant dueAt) {
+        self.runMissed(job, dueAt);
     }
 
     void triggerDropped(String job) {

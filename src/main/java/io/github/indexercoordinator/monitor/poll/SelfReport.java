@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.poll;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
@@ -13,6 +14,7 @@ import io.github.indexercoordinator.monitor.rules.StoreDownRule;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,9 @@ final class SelfReport {
     private List<String> nodesWithAllStores = List.of();
     private boolean inOutage;
 
+    /** The start of the last outage, until it has been compared with the times of each {@code expectSchedule}. */
+    private Optional<Instant> uncheckedOutage = Optional.empty();
+
     SelfReport(String name, LocalNode node, StoreProbe stores, RemovedJobReader removed) {
         this.name = name;
         this.node = node;
@@ -49,13 +55,20 @@ final class SelfReport {
     }
 
     void triggerDropped(String job) {
-        missed.put(job, stores.now());
+        runMissed(job, stores.now());
+    }
+
+    void runMissed(String job, Instant dueAt) {
+        missed.merge(job, dueAt, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 
     /** Notes whether this node can take locks and publish heartbeats. */
     void setAvailable(boolean available) {
         if (available && inOutage) {
             recoveredAt = Optional.of(stores.now());
+        }
+        if (!available && !inOutage) {
+            uncheckedOutage = Optional.of(stores.now());
         }
         inOutage = !available;
     }
@@ -90,6 +103,11 @@ final class SelfReport {
     /** Drops what later runs have settled, and checks the commands of jobs that failed here. */
     void update(List<JobStatus> jobs) {
         Instant now = stores.now();
+        if (!inOutage && uncheckedOutage.isPresent()) {
+            Instant from = uncheckedOutage.get();
+            jobs.forEach(job -> noteExpectedRun(job, from, recoveredAt.orElse(now)));
+            uncheckedOutage = Optional.empty();
+        }
         List<IndexerSettings> failedHere = new ArrayList<>();
         for (JobStatus job : jobs) {
             missed.computeIfPresent(job.name(), (key, at) -> MissedRunRule.isOutstanding(job, at, now) ? at : null);
@@ -110,6 +128,17 @@ final class SelfReport {
                         .onFailure(cause -> LOG.debug("could not check the command of {}", job.id(), cause));
             }
         }
+    }
+
+    /** A crontab line on a server without a node has no way to report that it found the stores down. */
+    private void noteExpectedRun(JobStatus job, Instant outageStart, Instant outageEnd) {
+        // The caller's clock may be ahead of the store's, which dates a run shortly before its own slot.
+        Instant covered = Instant.ofEpochMilli(job.runs().startedAtMillis()).plusSeconds(30);
+        Timetable.expectedOf(job.settings())
+                .map(times -> times.next(covered.isAfter(outageStart) ? covered : outageStart))
+                .filter(due ->
+                        due.isBefore(outageEnd) && job.settings().policy().enabled())
+                .ifPresent(due -> runMissed(job.name(), due));
     }
 
     private Future<?> checkStart(IndexerSettings job) {

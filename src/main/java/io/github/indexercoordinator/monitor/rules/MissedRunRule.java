@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Suspensions;
 import io.github.indexercoordinator.lock.WaitingCalls;
@@ -31,6 +32,9 @@ public final class MissedRunRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
+        if (!job.settings().policy().enabled()) {
+            return;
+        }
         Optional<WaitingCalls> calls = WaitingCalls.outstanding(job.lock().ledger());
         if (calls.isPresent() && areGone(calls.get(), job, fleet)) {
             findings.report(neverStarted(job, calls.get()));
@@ -89,8 +93,13 @@ public final class MissedRunRule extends JobRule {
                     node.report().map(own -> own.missed().get(job.name())).orElse(Instant.EPOCH);
             missed = reported.isAfter(missed) ? reported : missed;
         }
+        // A call that was already waiting outlasts the outage, so its run is late but not missed.
+        Instant endOfMinute = missed.plusSeconds(60);
         if (!isOutstanding(job, missed, fleet.at())
                 || job.lock().currentRun().isPresent()
+                || WaitingCalls.outstanding(job.lock().ledger())
+                        .filter(calls -> !calls.since().isAfter(endOfMinute))
+                        .isPresent()
                 || OverdueRule.applies(job, fleet)) {
             return;
         }
@@ -115,11 +124,12 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * Whether no recorded start or end has made up for the trigger. A run that was in progress during the outage does
+     * Whether no start, end or cancellation has made up for the trigger. A run that was in progress during the outage does
      * so only with its end, because the store may still show a run that had ended before.
      */
     public static boolean isOutstanding(JobStatus job, Instant missed, Instant now) {
         return missed.plus(SHOWN_FOR).isAfter(now)
+                && missed.isAfter(Cancellation.lastTime(job.lock().ledger()))
                 && missed.toEpochMilli()
                         > Math.max(job.runs().startedAtMillis(), job.runs().endedAtMillis());
     }

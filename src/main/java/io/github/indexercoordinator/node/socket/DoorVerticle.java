@@ -41,10 +41,12 @@ import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import jdk.net.ExtendedSocketOptions;
@@ -79,9 +81,14 @@ public final class DoorVerticle extends VerticleBase {
      * The lock stores, their health, and the database in which a killed command may disconnect statements running.
      *
      * @param execHistory receives the start and the end of each {@code exec}
+     * @param missedSlots receives the job and the due time of each {@code exec --slot} that found the stores down
      */
     public record Stores(
-            LockStores locks, StoreHealth health, Optional<DatabaseSessions> database, EventPublisher execHistory) {}
+            LockStores locks,
+            StoreHealth health,
+            Optional<DatabaseSessions> database,
+            EventPublisher execHistory,
+            BiConsumer<String, Instant> missedSlots) {}
 
     /**
      * Creates the verticle.
@@ -280,5 +287,9 @@ public final class DoorVerticle extends VerticleBase {
         return new LockOperations(stores.locks())
                 .status(LockTarget.of(configuration.current(), List.of(name)).primary())
                 .map(status -> LockJson.write(status).encode());
+    }
+
+    void slotMissed(String job, Instant dueAt) {
+        stores.missedSlots().accept(job, dueAt);
     }
 }

@@ -240,6 +240,14 @@ final class SocketClient {
             return Future.succeededFuture("skipped " + messages.about("skipped, because the job is disabled"));
         }
         RelayedCommand requested = locks.slot(job, new SlotCall(id, calledAt, user, canStart), this::send);
+        requested.result().onSuccess(result -> {
+            if (result instanceof Result.Unanswered unanswered
+                    && unanswered.reason().isEmpty()) {
+                // A run that a different server has started earlier in the same minute covers this call.
+                long period = Math.min(60, Long.parseLong(words.get(0)));
+                server.slotMissed(job, calledTime.minusSeconds(calledTime.getEpochSecond() % period));
+            }
+        });
         return relay(requested, result -> slotRefused(result, messages));
     }
 
