@@ -69,7 +69,6 @@ export class Output {
 
   /** Call when the run has ended, or turns out to be still running. */
   async reload() {
-    if (this.run.source === "exec") return say(this.#note, "This run used exec, which keeps no output.");
     const tried = token.get();
     if (!tried && !token.fromProxy) return this.#lock(tried);
     this.#refusedToken = null;

@@ -3,7 +3,9 @@
 #
 # In one minute, cron runs the page's "Before" lines on web1. In a later minute, both servers run its "After" lines and
 # jobs. Only the schedules are replaced. stand_in.sh plays the programs and records their calls.
+# The steps that set up the servers come from the migration guide.
 
+guide=migrating-from-cron.md
 jobs_file=/etc/indexer-coordinator/jobs.d/app.yaml
 crontabs=('crontab of www-data' 'crontab of reports' /etc/cron.d/sessions /etc/cron.d/backup)
 programs=(
@@ -13,17 +15,17 @@ programs=(
 )
 on_every_server=(clean-sessions warm-cache magento artisan)
 
-# usage: blocks LANGUAGE FIRST_LINE [HEADING]
+# usage: [page=FILE] blocks LANGUAGE FIRST_LINE [HEADING]
 # Prints the page's code blocks whose first line and heading match these regular expressions.
 blocks() {
   awk -v language="$1" -v first_line="$2" -v wanted_heading="${3:-}" '
     !in_code && /^#/ { heading = $0 }
     $1 ~ /^```/ { in_code = !in_code; fence = $1; first = 1; next }
     in_code && first { selected = fence == "```" language && $0 ~ first_line && heading ~ wanted_heading; first = 0 }
-    in_code && selected' "$PROJECT/docs/reference/crontab-lines.md" | grep .
+    in_code && selected' "$PROJECT/docs/${page:-reference/crontab-lines.md}" | grep .
 }
 
-# usage: follow SERVER HEADING
+# usage: [page=FILE] follow SERVER HEADING
 # Runs the commands under a heading of the page. Their output is shown only if one fails.
 follow() {
   local commands
@@ -112,11 +114,11 @@ start_node() {
   {
     echo 'redis: { uris: ["redis://redis.example.com:6379/5"] }'
     echo 'notify: { targets: [{ mail: { uri: "smtps://USER:PASSWORD@mail.example.com", from: node@example.com, to: [ops@example.com] } }] }'
-    blocks yaml "^# $CONFIGURATION"
+    page=$guide blocks yaml "^# $CONFIGURATION"
   } >"$WORK/$1$CONFIGURATION"
-  follow "$1" 'Prepare the configuration'
+  page=$guide follow "$1" 'Prepare the configuration'
   unit "$1" start
-  follow "$1" 'root and other users'
+  page=$guide follow "$1" 'Lines of other users'
   exits 1 on "$1" sudo -u reports test -w "$CONFIGURATION"
 }
 
@@ -129,7 +131,7 @@ migrate() {
   } >"$WORK/$1$jobs_file"
   blocks ini app-worker.service >"$WORK/$1/etc/systemd/system/app-worker.service"
   install_crontabs "$1" After "$2"
-  follow "$1" 'Switch over'
+  page=$guide follow "$1" 'Switch over'
   follow "$1" 'Queue workers'
 }
 
@@ -177,5 +179,5 @@ prints '(To: .*Subject: .*\n?){4}' cat single/effects/mail
 diff --recursive {single,fleet}/effects
 [ ! -e mail ] || fail 'A node sent a notification:' "$(cat mail)"
 
-follow web2 'Check the result'
+page=$guide follow web2 'Check the result'
 each_server remove_examples

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
@@ -15,6 +17,7 @@ import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.indexer.ExecMessages;
+import io.github.indexercoordinator.indexer.ExecOutput;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.RunInfo;
@@ -47,7 +50,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = {
             "indexer-coordinator exec [-hqvV] [-c FILE] [--wait[=DURATION]]",
             "         [--conflict-exit-code N] [--all] [--group=GROUP]...",
-            "         [--slot[=DURATION]] JOB... -- COMMAND..."
+            "         [--slot[=DURATION]] [--capture] JOB... -- COMMAND..."
         },
         description = {
             "Runs a command while holding the locks of jobs. With Redis or MySQL, it needs no node.",
@@ -95,6 +98,11 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     private @Nullable Duration slot;
 
     @Option(
+            names = "--capture",
+            description = "Also keep the masked last lines of the output, for logs and the failure message.")
+    private boolean capture;
+
+    @Option(
             names = "--called-time",
             hidden = true,
             description = "When the launcher was called, in seconds since 1970.")
@@ -133,13 +141,31 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         Duration uptime = root.host().clock().now();
         Configuration configuration = root.configuration();
         List<String> names = names(configuration);
+        if (slot != null
+                && resumed == null
+                && !requireNonNull(configuration.indexers().get(names.get(0)))
+                        .policy()
+                        .enabled()) {
+            hint(new ExecMessages(names).about("skipped, because the job is disabled"));
+            return ExitCode.DONE.value();
+        }
         if (!StoreConnections.hasSharedStore(configuration)) {
             return runThroughNode(configuration, names);
         }
         if (slot != null && resumed == null) {
             Duration calledAt = calledUptime == null ? uptime : Duration.ofMillis((long) (1000 * calledUptime));
-            String id = slotId(slot, calledTime == null ? now : Instant.ofEpochSecond(calledTime));
-            return runSlot(configuration, new SlotCall(id, calledAt.plus(BootClock.STEP), ""));
+            Instant called = calledTime == null ? now : Instant.ofEpochSecond(calledTime);
+            Duration length = slot;
+            SlotCall call = new SlotCall(slotId(length, called), calledAt.plus(BootClock.STEP), "");
+            try {
+                return runSlot(configuration, call);
+            } catch (CommandFailure failure) {
+                if (failure.exitCode() == ExitCode.UNAVAILABLE.value()) {
+                    recoveryWait(configuration)
+                            .ifPresent(node -> node.reportMissedSlot(names.get(0), length, called, calledAt));
+                }
+                throw failure;
+            }
         }
         Optional<CommandLauncher> launcher =
                 resumed == null ? Optional.of(checked(root.host().launchers().create())) : Optional.empty();
@@ -168,6 +194,9 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                         ExitCode.CONFIGURATION,
                         "exec needs a shared lock store or the node's socket, but redis.topology is none;"
                                 + " set door.socket and restart the node, or configure Redis or MySQL"));
+        if (capture) {
+            hint("warning: --capture keeps no output without Redis or MySQL");
+        }
         return new SocketExec(
                         socket,
                         names,
@@ -243,6 +272,10 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     private ExecSession session(
             CommandLoop loop, Configuration configuration, Exec.Order order, Optional<CommandLauncher> launcher) {
         memory.forgetStores();
+        Optional<ExecOutput> output =
+                capture && launcher.isPresent() && configuration.events().outputTail() > 0
+                        ? Optional.of(new ExecOutput(configuration, root.host().environment(), command))
+                        : Optional.empty();
         return new ExecSession(
                 loop,
                 configuration,
@@ -250,6 +283,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                 command,
                 Optional.ofNullable(resumed),
                 launcher,
+                output,
                 root.host().clock(),
                 memory,
                 this::hint,

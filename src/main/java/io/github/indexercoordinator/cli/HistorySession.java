@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,16 @@ final class HistorySession {
             CliEnvironment host,
             NodeTarget target,
             Function<FleetHistory, Future<T>> reader) {
+        return readWithStores(vertx, configuration, host, target, (history, stores) -> reader.apply(history));
+    }
+
+    /** The same for a reader that also needs the stores. */
+    static <T> Future<T> readWithStores(
+            Vertx vertx,
+            Configuration configuration,
+            CliEnvironment host,
+            NodeTarget target,
+            BiFunction<FleetHistory, StoreConnections, Future<T>> reader) {
         Servers servers = Servers.ofCommand(vertx, configuration, host.clock());
         // Most commands never need the HTTP client, and creating it is slow.
         AtomicReference<@Nullable NodeClient> client = new AtomicReference<>();
@@ -59,7 +70,7 @@ final class HistorySession {
                         new LedgerHistory(jobs -> locks(node, jobs), configuration.indexers()::keySet), local);
         return servers.stores()
                 .connected()
-                .transform(tried -> reader.apply(history))
+                .transform(tried -> reader.apply(history, servers.stores()))
                 .eventually(servers::close)
                 .recover(cause -> Future.failedFuture(
                         cause instanceof HistoryUnavailable unavailable

@@ -10,8 +10,11 @@ import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.indexer.OutputChunk;
 import io.github.indexercoordinator.indexer.OutputPart;
+import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.MissingOutput;
@@ -19,14 +22,17 @@ import io.github.indexercoordinator.monitor.history.RunHistory.RecordedRun;
 import io.github.indexercoordinator.monitor.history.RunRecords;
 import io.github.indexercoordinator.monitor.history.RunRecords.State;
 import io.github.indexercoordinator.monitor.history.RunReference;
+import io.github.indexercoordinator.monitor.poll.FleetReader;
 import io.github.indexercoordinator.monitor.status.Terminal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -58,6 +64,14 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
 
     private boolean waitedForStart;
 
+    /** A job without a command may never have a run of its own to wait for. */
+    private boolean followsExecs;
+
+    /** Whether the run's node could not be reached. Its lock then does not prove that it is still running. */
+    private boolean unreachable;
+
+    private Supplier<Future<FleetSnapshot>> fleet = () -> Future.failedFuture("not connected");
+
     @Parameters(paramLabel = "JOB", description = "The job.")
     private String job = "";
 
@@ -88,15 +102,18 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             throw misused("--run needs a run's id; the runs command lists them");
         }
         Configuration configuration = root.configurationForStores();
+        followsExecs = follow
+                && Optional.ofNullable(configuration.indexers().get(job))
+                        .filter(settings -> !settings.hasCommand())
+                        .isPresent();
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
-            return loop.await(() -> HistorySession.read(
-                            loop.vertx(),
-                            configuration,
-                            root.host(),
-                            target,
-                            history -> HistorySession.checkJob(history, configuration, job)
-                                    .compose(known -> show(loop.vertx(), history))))
+            return loop.await(() -> HistorySession.readWithStores(
+                            loop.vertx(), configuration, root.host(), target, (history, stores) -> {
+                                fleet = () -> new FleetReader(configuration, FleetSources.of(stores)).read(List.of());
+                                return HistorySession.checkJob(history, configuration, job)
+                                        .compose(known -> show(loop.vertx(), history));
+                            }))
                     .value();
         }
     }
@@ -116,11 +133,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                     && found.map(RecordedRun::id).orElse(passedOver).equals(passedOver)) {
                 return await(vertx, history);
             }
+            if (id == null && !follow) {
+                return showNewest(vertx, history, records);
+            }
             if (found.isPresent()) {
-                if (id == null && !follow) {
-                    noteNewerExec(records);
-                    noteGapAfter(found.get(), records);
-                }
                 return showRun(vertx, history, found.get(), records.state(found.get()));
             }
             // The output may outlast the run's events.
@@ -138,20 +154,35 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                                 : Future.succeededFuture(records));
     }
 
-    private static Optional<RecordedRun> newestJobRun(RunRecords records) {
+    private Optional<RecordedRun> newestJobRun(RunRecords records) {
         return records.runs().stream()
-                .filter(each -> each.kind() == RunKind.JOB)
+                .filter(each -> each.kind() == RunKind.JOB || (followsExecs && each.kind() == RunKind.EXEC))
                 .findFirst();
     }
 
-    /** An exec of one job is that job's result, so an older run's output must not be mistaken for it. */
-    private void noteNewerExec(RunRecords records) {
-        records.runs().stream()
+    /** An exec of one job is that job's result. If its output was not captured, the job's own last run is shown instead. */
+    private Future<ExitCode> showNewest(Vertx vertx, FleetHistory history, RunRecords records) {
+        Optional<RecordedRun> result = records.runs().stream()
                 .filter(each -> each.kind().countsAsResult())
-                .findFirst()
-                .filter(newest -> newest.kind() != RunKind.JOB)
-                .ifPresent(exec -> note("The newest run, " + PrintableText.excerpt(exec.id())
-                        + ", is an exec, whose output is not captured. Showing an earlier run."));
+                .findFirst();
+        if (result.isEmpty()) {
+            return none(history, records);
+        }
+        RecordedRun newest = result.get();
+        RecordedRun own = newestJobRun(records).orElse(newest);
+        Future<RecordedRun> choice = own.id().equals(newest.id())
+                ? Future.succeededFuture(newest)
+                : history.tail(newest.reference(), 0).map(newest).otherwise(missing -> {
+                    note("The newest run, " + PrintableText.excerpt(newest.id())
+                            + ", is an exec whose output was not captured; "
+                            + ExecMessages.whereOutputWent(PrintableText.excerpt(newest.node()))
+                            + ". Showing an earlier run.");
+                    return own;
+                });
+        return choice.compose(chosen -> {
+            noteGapAfter(chosen, records);
+            return showRun(vertx, history, chosen, records.state(chosen));
+        });
     }
 
     /** After a data loss, the newest run that is known here need not be the job's newest. */
@@ -184,8 +215,11 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         return history.tail(chosen.reference(), lines).transform(tail -> {
             Optional<OutputPart> part = Optional.ofNullable(tail.result());
             part.ifPresent(this::print);
+            unreachable = isUnreachable(tail.cause());
             // With Redis, a node that does not respond may do so later, or its run is taken over.
-            boolean mayContinue = part.isPresent() || (lastWarning.isEmpty() && chosen.kind() == RunKind.JOB);
+            boolean mayContinue = part.isPresent()
+                    || (lastWarning.isEmpty() && chosen.kind() == RunKind.JOB)
+                    || (chosen.kind() == RunKind.EXEC && state == State.RUNNING);
             if (follow && active(state) && mayContinue) {
                 return again(vertx, history);
             }
@@ -251,7 +285,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             note(part.flatMap(OutputPart::silence)
                     .map(silence -> "Still running, with no output for " + TimeText.of(silence)
                             + ". Use --follow to keep reading.")
-                    .orElse(state == State.RUNNING ? "Still running." : "No end has been recorded yet."));
+                    .orElse(
+                            state == State.RUNNING && !unreachable
+                                    ? "Still running."
+                                    : "No end has been recorded yet."));
         }
     }
 
@@ -259,9 +296,33 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         if (!(cause instanceof MissingOutput missing)) {
             return Future.failedFuture(cause);
         }
+        unreachable = isUnreachable(missing);
+        if (unreachable) {
+            return explainUnreachable(reference, missing)
+                    .onSuccess(reason -> note(reason.sentence(reference.id())))
+                    .map(ExitCode.UNAVAILABLE);
+        }
         note(missing.sentence(reference.id()));
         boolean unknownRun = reference.node().isEmpty() && missing.kind() == MissingOutput.Kind.NOT_HERE;
         return Future.succeededFuture(unknownRun ? ExitCode.USAGE : ExitCode.UNAVAILABLE);
+    }
+
+    private static boolean isUnreachable(@Nullable Throwable failure) {
+        return failure instanceof MissingOutput missing && missing.kind() == MissingOutput.Kind.UNREACHABLE;
+    }
+
+    /** The heartbeats may show why the run's node cannot be reached. Never fails. */
+    private Future<MissingOutput> explainUnreachable(RunReference reference, MissingOutput unexplained) {
+        String name = reference.nodeName();
+        return fleet.get()
+                .map(snapshot -> snapshot.nodes()
+                        .filter(nodes -> !nodes.isLive(name))
+                        .filter(nodes -> nodes.stopped().containsKey(name)
+                                || nodes.gone().stream()
+                                        .anyMatch(member -> member.name().equals(name)))
+                        .map(nodes -> MissingOutput.gone(name + " is gone; try again when it is back"))
+                        .orElse(unexplained))
+                .otherwise(unexplained);
     }
 
     /** It is no error that a job has never run, unless its full output is requested. */
@@ -271,7 +332,9 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                         .filter(status -> status.ledger().fence() == 0)
                         .isPresent();
         note("No run of " + job + " found" + (neverRan ? "." : " in the available history.")
-                + (records.runs().isEmpty() ? "" : " The output of exec and of socket locks is not captured."));
+                + (records.runs().isEmpty()
+                        ? ""
+                        : " It was only locked by a socket client or an exec of several jobs."));
         // An outage was reported already. Even a complete history reaches back only as far as history.keep.
         if (records.page().outage().isEmpty()) {
             records.page().warning(TimeText::absolute).ifPresent(this::note);

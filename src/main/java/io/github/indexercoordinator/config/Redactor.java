@@ -78,6 +78,11 @@ public final class Redactor {
         references = configuration.settings().references();
     }
 
+    /** Adds the secrets in the arguments of a command that is not configured. */
+    public void addCommand(List<String> arguments) {
+        SecretRules.inCommand(arguments).forEach(this::remember);
+    }
+
     /** Output arrives line by line, so each line of a secret counts as a secret. */
     private void remember(String secret) {
         Stream.of(secret, percentDecoded(secret))

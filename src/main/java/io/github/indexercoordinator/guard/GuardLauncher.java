@@ -218,7 +218,9 @@ public final class GuardLauncher implements CommandLauncher {
         }
         environment.put(TEXT, script(command, mark, setup));
         builder.command(line);
-        if (fifos != null) {
+        if (command.streams() == Streams.COPIED) {
+            builder.redirectInput(ProcessBuilder.Redirect.INHERIT).redirectErrorStream(OutputCopy.hasOneDestination());
+        } else if (fifos != null) {
             builder.inheritIO();
         }
         return builder.start();

@@ -69,6 +69,8 @@ public record GuardedCommand(
         /** The input is empty. Output and errors are delivered line by line. */
         CAPTURED,
         /** The command uses this process's streams, as under {@code exec}. */
-        INHERITED
+        INHERITED,
+        /** The command reads this process's input. Its output and errors are passed on, and also delivered line by line. */
+        COPIED
     }
 }

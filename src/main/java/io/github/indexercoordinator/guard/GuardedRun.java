@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,9 @@ final class GuardedRun implements GuardedProcess {
     private final Promise<Void> aboutToKillChildren = Promise.promise();
     private final AtomicBoolean checkingGuard = new AtomicBoolean();
     private GuardTerm term;
-    private boolean stopped;
+    private volatile boolean stopped;
+    private volatile boolean signalled;
+    private volatile @Nullable OutputCopy copy;
 
     GuardedRun(
             GuardedCommand command,
@@ -82,11 +85,16 @@ final class GuardedRun implements GuardedProcess {
      * @throws CommandStartException if it has not, and nothing is alive
      */
     void begin(InputStream words, Consumer<String> output) throws CommandStartException {
+        if (command.streams() == GuardedCommand.Streams.COPIED) {
+            OutputCopy started = new OutputCopy(guard, OutputLines.Receiver.of(output));
+            copy = started;
+            var unused = started.start(threads).thenRun(() -> outputRead.complete(null));
+        }
         look();
         threads.execute(() -> listen(words));
         if (command.streams() == GuardedCommand.Streams.CAPTURED) {
             threads.execute(() -> readOutput(output));
-        } else {
+        } else if (copy == null) {
             outputRead.complete(null);
         }
         watch();
@@ -140,6 +148,7 @@ final class GuardedRun implements GuardedProcess {
 
     @Override
     public void signal(String name) {
+        signalled = true;
         control.signal(name);
     }
 
@@ -192,9 +201,26 @@ final class GuardedRun implements GuardedProcess {
     }
 
     private void endAfterOutput(Ending ending) {
-        awaitOutput();
+        OutputCopy copying = copy;
+        int exitCode = ending.exitCode();
+        if (copying == null) {
+            awaitOutput();
+        } else {
+            awaitCopy(copying, ending);
+            exitCode = copying.finish(exitCode);
+        }
         boolean cut = !outputRead.isDone();
-        ended.tryComplete(new Ending(ending.exitCode(), ending.byItself(), ending.killedChildren(), cut));
+        ended.tryComplete(new Ending(exitCode, ending.byItself(), ending.killedChildren(), cut));
+    }
+
+    /** The next run may need what this one writes, so it lasts until its output is written, or until it is interrupted. */
+    private void awaitCopy(OutputCopy copying, Ending ending) {
+        if (ending.exitCode() == 0) {
+            signalled = false; // The command has handled the signal, and has completed its work.
+        }
+        do {
+            awaitOutput();
+        } while (!outputRead.isDone() && copying.isActive() && ending.byItself() && !stopped && !signalled);
     }
 
     /** The guard is gone; unless it has said its last word, what it did not do is done now. */

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.guard.UnprovenEndException;
+import io.github.indexercoordinator.lock.CapturedFailure;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
@@ -125,6 +126,16 @@ public final class Exec {
 
         /** Reports that all of the work's processes have exited, before the locks are released. */
         default void exited(Ending ending) {}
+
+        /** The work's output, if it is captured. */
+        default Optional<ExecOutput> output() {
+            return Optional.empty();
+        }
+
+        /** Stores the output of completed work before its result is visible. The lease is renewed meanwhile. Never fails. */
+        default Future<?> storeOutput(CoordinatorEvent.Released end) {
+            return Future.succeededFuture();
+        }
 
         /** Reports that the stores were down for too long to record how the work ended. */
         default void resultNotStored() {}
@@ -303,7 +314,10 @@ public final class Exec {
                         ? endedAs(RunOutcome.SUCCEEDED)
                         : run.execFailed(ending.exitCode(), wallClock.millis());
             }
-            return release(ended).map(released -> {
+            Future<?> stored = stopped || workload.output().isEmpty()
+                    ? Future.succeededFuture()
+                    : host.onContext(workload.storeOutput(releasedEvent(ended)));
+            return stored.compose(done -> release(ended)).map(released -> {
                 if (!work.isResultStored()) {
                     workload.resultNotStored();
                 }
@@ -325,17 +339,38 @@ public final class Exec {
             return run.execEnded(outcome, wallClock.millis());
         }
 
+        private CoordinatorEvent.Released releasedEvent(LastRun ended) {
+            RunOutcome outcome = ended.info().outcome();
+            Optional<String> tail = workload.output()
+                    .filter(output -> !outcome.succeeded())
+                    .map(ExecOutput::eventTail)
+                    .filter(text -> !text.isEmpty());
+            return events.released(ended, work.stores(), outcome, exit, worked, worked, tail, work.killedChildren());
+        }
+
+        private UnaryOperator<Ledger> withCapturedFailure(UnaryOperator<Ledger> change, LastRun ended) {
+            Optional<ExecOutput> output = workload.output();
+            if (output.isEmpty()
+                    || exit.isEmpty()
+                    || !ended.info().countsAsResult()
+                    || !ended.info().outcome().failedOrTimedOut()) {
+                return change;
+            }
+            String text = output.get().lastLines().text();
+            return ledger -> CapturedFailure.record(change.apply(ledger), ended, text);
+        }
+
         private Future<Boolean> release(LastRun ended) {
             return work.finish().compose(safe -> {
                 RunOutcome outcome = ended.info().outcome();
-                CoordinatorEvent event = events.released(
-                        ended, work.stores(), outcome, exit, worked, worked, Optional.empty(), work.killedChildren());
+                CoordinatorEvent event = releasedEvent(ended);
                 boolean ranSlot = slotRun && !ended.info().neverStarted();
                 UnaryOperator<Ledger> change = ranSlot
                         ? Settlement.ofSlotRun(ended, outcome, order.target().dependents())
                                 .change()
                         : ledger -> ledger.ended(ended, /* completed= */ false);
-                storeResult = () -> work.release(ended, worked, change, events.announcement(ended, event));
+                storeResult = () ->
+                        work.release(ended, worked, withCapturedFailure(change, ended), events.announcement(ended, event));
                 workload.happened(event);
                 if (ranSlot) {
                     workload.slotRunEnded(outcome.succeeded());

@@ -14,6 +14,11 @@ public record ExecMessages(List<String> locks) {
         return "exec " + option + " needs a shared lock store, but redis.topology is none; configure Redis or MySQL";
     }
 
+    /** Where to find the output of an {@code exec} that has kept none, as a clause. */
+    public static String whereOutputWent(String node) {
+        return "see cron's mail on " + node + ", or the file or terminal that received its output";
+    }
+
     public String storeMissing(String store, Optional<String> cause, List<String> others) {
         String why = cause.map(text -> " (" + text + ")").orElse("");
         return store + " is unavailable" + why + "; " + about("locked in " + String.join(", ", others) + " only");

@@ -59,15 +59,21 @@ final class RunOutput implements OutputLines.Receiver {
         return redactor.maskableLength(unfinished);
     }
 
-    /** Readers remove color codes and apply carriage returns, which can join the pieces of a secret. */
     String masked(String line) {
-        return maskedIfRevealing(
-                maskedIfRevealing(redactor.redact(line), PrintableText::withoutColors), ShortOutput::overwritten);
+        return masked(line, redactor::redact);
     }
 
-    private String maskedIfRevealing(String line, UnaryOperator<String> display) {
+    /** Readers remove color codes and apply carriage returns, which can join the pieces of a secret. */
+    static String masked(String line, UnaryOperator<String> mask) {
+        return maskedIfRevealing(
+                maskedIfRevealing(mask.apply(line), mask, PrintableText::withoutColors),
+                mask,
+                ShortOutput::overwritten);
+    }
+
+    private static String maskedIfRevealing(String line, UnaryOperator<String> mask, UnaryOperator<String> display) {
         String shown = display.apply(line);
-        String masked = shown.equals(line) ? line : redactor.redact(shown);
+        String masked = shown.equals(line) ? line : mask.apply(shown);
         return masked.equals(shown) ? line : masked;
     }
 

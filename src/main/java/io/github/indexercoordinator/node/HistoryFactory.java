@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.monitor.history.CapturedOutputs;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.LedgerHistory;
@@ -63,7 +64,7 @@ public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConn
         LedgerHistory ledgers = StoreConnections.hasSharedStore(configuration)
                 ? new LedgerHistory(names -> readLocks(names, Set.copyOf(jobs.get())), jobs)
                 : LedgerHistory.NONE;
-        return new FleetHistory(servers, relay, ledgers, local);
+        return new FleetHistory(servers, relay, ledgers, local, new CapturedOutputs(stores.records()));
     }
 
     private Future<Map<String, LockStatus>> readLocks(Collection<String> names, Set<String> configured) {

@@ -203,6 +203,9 @@ final class FullOutputIT {
         assertThat(stored.exitCode()).isEqualTo(ExitCode.PARTIAL.value());
         assertThat(stored.out()).endsWith("\n20000\n");
         assertThat(stored.err()).contains("partial", "web1 did not respond");
+        assertThat(onWeb2(settings, "logs hanging").err())
+                .contains("web1 did not respond")
+                .doesNotContain("Still running", "earlier release");
 
         site.redis().close();
         Spoken local = type("web1", state, settings, "logs hanging --full");

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry;
+import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.time.SystemBootClock;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -198,7 +203,7 @@ final class RunsIT extends OneRedis {
         for (String command : List.of("logs price", "logs price --run aaaa", "logs price --full --run aaaa")) {
             Spoken logs = site.type(command);
             assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
-            assertThat(logs.err()).contains("exec", "not captured");
+            assertThat(logs.err()).contains("cron's mail on web1", "--capture").doesNotContain("No run");
         }
     }
 
@@ -284,5 +289,24 @@ final class RunsIT extends OneRedis {
         Spoken spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         return spoken.out().replace("\r", "");
+    }
+
+    @Test
+    void logsOfARunOnADeadServerSaysThatItIsGone() throws Exception {
+        append("indexer:history", event("lock-won", Instant.now()).put("runId", "aaaa"));
+        site.probe.tell("set", site.configuration().lockKey("price"), "web1:7:aaaa", "px", "600000");
+        try (CommandLoop loop = new CommandLoop()) {
+            Servers servers = Servers.ofCommand(loop.vertx(), site.configuration(), SystemBootClock.ofThisHost());
+            var unused = loop.await(() -> servers.stores()
+                    .connected()
+                    .compose(up -> new MemberRegistry(FleetSources.of(servers.stores())).remove("web1", Instant.now()))
+                    .eventually(servers::close));
+        }
+
+        for (String command : List.of("logs price", "logs price --full")) {
+            Spoken logs = site.type(command);
+            assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
+            assertThat(logs.err()).contains("web1 is gone").doesNotContain("Still running", "earlier release");
+        }
     }
 }

@@ -77,4 +77,14 @@ class RunOutputsTest {
         assertTrue(kept.endsWith("\nthe end\n"), kept);
         assertEquals(Limits.OUTPUT_BYTES - 1_024 + 8, kept.length());
     }
+
+    @Test
+    void growthOfAnUnfinishedLineCountsAsOutput() {
+        outputs.begin("a").accept("first");
+        outputs.setUnfinished("a", () -> "one");
+        time.advance(Duration.ofSeconds(15));
+        outputs.setUnfinished("a", () -> "one two");
+        time.advance(Duration.ofSeconds(11));
+        assertThat(silence()).contains(Duration.ofSeconds(11));
+    }
 }

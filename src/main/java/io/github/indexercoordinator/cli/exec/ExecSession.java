@@ -9,15 +9,20 @@ import io.github.indexercoordinator.cli.text.HolderText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Warning;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.indexer.Exec.Result;
 import io.github.indexercoordinator.indexer.ExecMessages;
+import io.github.indexercoordinator.indexer.ExecOutput;
 import io.github.indexercoordinator.indexer.WorkHost;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
@@ -66,6 +71,9 @@ public final class ExecSession implements Exec.Workload {
 
     private final Consumer<String> hints;
     private final Consumer<String> alarms;
+    private final Optional<OutputUpload> upload;
+    private Optional<Released> end = Optional.empty();
+    private boolean outputStored;
     private @Nullable Exec exec;
     private volatile int signalled;
     private volatile String silence = "";
@@ -77,6 +85,7 @@ public final class ExecSession implements Exec.Workload {
      *
      * @param resumed the token of a run that goes on here
      * @param launcher empty if the command is already running
+     * @param output present for {@code --capture}
      * @param hints hears that the lock is held, but not in every store
      * @param alarms hears that the lease was lost, and the command is being ended
      */
@@ -87,6 +96,7 @@ public final class ExecSession implements Exec.Workload {
             List<String> command,
             Optional<String> resumed,
             Optional<CommandLauncher> launcher,
+            Optional<ExecOutput> output,
             BootClock clock,
             LedgerMemory memory,
             Consumer<String> hints,
@@ -100,6 +110,7 @@ public final class ExecSession implements Exec.Workload {
         this.hints = hints;
         this.alarms = alarms;
         servers = Servers.ofCommand(loop.vertx(), configuration, clock);
+        upload = output.map(lines -> new OutputUpload(lines, servers.stores(), new EventJson(configuration.node())));
         SecureRandom random = new SecureRandom();
         long pid = ProcessHandle.current().pid();
         Iterator<String> token = resumed.stream().iterator();
@@ -147,6 +158,9 @@ public final class ExecSession implements Exec.Workload {
                         .checkSetup()
                         .compose(fit -> servers.stores().connected().transform(tried -> extendedOrder()))
                         .compose(this::lockAndRun)
+                        .compose(result -> result instanceof Result.Ended
+                                ? storeOutputLate().map(result)
+                                : Future.succeededFuture(result))
                         .recover(cause -> Future.failedFuture(failure(cause)))
                         .eventually(() -> pings.flush(PING_PATIENCE))
                         .eventually(() -> loop.vertx().undeploy(deployment)))
@@ -218,7 +232,51 @@ public final class ExecSession implements Exec.Workload {
             alarms.accept("warning: the nodes could not be read, so a job that is not in this configuration may still"
                     + " be running; check with: indexer-coordinator doctor");
         }
-        return launcher.get().launch(order.target().command(run, command), first, line -> {});
+        GuardedCommand guarded = order.target().command(run, command);
+        return upload.isPresent()
+                ? launcher.get()
+                        .launch(withCopiedStreams(guarded), first, upload.get().output())
+                : launcher.get().launch(guarded, first, line -> {});
+    }
+
+    private static GuardedCommand withCopiedStreams(GuardedCommand plain) {
+        return new GuardedCommand(
+                plain.runId(),
+                plain.command(),
+                plain.directory(),
+                plain.environment(),
+                plain.killGrace(),
+                GuardedCommand.Streams.COPIED,
+                plain.waitForChildren());
+    }
+
+    @Override
+    public Optional<ExecOutput> output() {
+        return upload.map(OutputUpload::output);
+    }
+
+    @Override
+    public Future<Boolean> storeOutput(Released released) {
+        return upload.orElseThrow().store(released).andThen(stored -> outputStored = stored.result());
+    }
+
+    @Override
+    public void happened(CoordinatorEvent event) {
+        if (event instanceof Released released) {
+            end = Optional.of(released);
+        }
+    }
+
+    /** For a command that was stopped, or whose release has outlasted a store outage. */
+    private Future<?> storeOutputLate() {
+        if (upload.isEmpty() || outputStored) {
+            return Future.succeededFuture();
+        }
+        return storeOutput(end.orElseThrow()).onSuccess(stored -> {
+            if (!stored) {
+                hints.accept(messages.about("no lock store has confirmed the captured output"));
+            }
+        });
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record RecoveryWait(Path socket, BootClock clock) {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration SLOT_REPLY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
@@ -52,6 +54,15 @@ public record RecoveryWait(Path socket, BootClock clock) {
                 .join()
                 .filter(reply -> reply.startsWith("ok "))
                 .map(reply -> reply.substring("ok ".length()));
+    }
+
+    /** Passes on a call that found the stores down, so that the local node reports the missed run. It is never granted. */
+    public void reportMissedSlot(String job, Duration slot, Instant called, Duration uptime) {
+        String request = "slot " + slot.toSeconds() + " " + called.getEpochSecond() + " " + uptime.toMillis() / 1000.0
+                + " " + job + " cannot-start";
+        var unused = CompletableFuture.supplyAsync(() -> ask(request))
+                .completeOnTimeout(Optional.empty(), SLOT_REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private Optional<String> ask(String request) {

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.indexer.OutputChunk;
 import io.github.indexercoordinator.indexer.OutputPart;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -50,6 +51,7 @@ public final class FleetHistory implements History {
     private final LedgerHistory ledgers;
     private final Local local;
     private final boolean onlyNode;
+    private final History captured;
 
     /** The id of the run that a command reads from the disk, because the run's node did not respond. */
     private volatile String readFromDisk = "";
@@ -75,11 +77,23 @@ public final class FleetHistory implements History {
      * @param relay reaches the other nodes; empty without Redis
      */
     public FleetHistory(List<History> redis, Optional<History> relay, LedgerHistory ledgers, Local local) {
-        this(redis, relay, ledgers, local, /* onlyNode= */ false);
+        this(redis, relay, ledgers, local, LedgerHistory.NONE);
+    }
+
+    /** Also reads the output of {@code exec --capture} from this source. */
+    public FleetHistory(
+            List<History> redis, Optional<History> relay, LedgerHistory ledgers, Local local, History captured) {
+        this(redis, relay, ledgers, local, captured, /* onlyNode= */ false);
     }
 
     private FleetHistory(
-            List<History> redis, Optional<History> relay, LedgerHistory ledgers, Local local, boolean onlyNode) {
+            List<History> redis,
+            Optional<History> relay,
+            LedgerHistory ledgers,
+            Local local,
+            History captured,
+            boolean onlyNode) {
+        this.captured = captured;
         this.onlyNode = onlyNode;
         this.redis = List.copyOf(redis);
         this.relay = relay;
@@ -94,7 +108,7 @@ public final class FleetHistory implements History {
 
     /** The history of a node without a shared store. No other node exists, so its own events are all that there are. */
     public static FleetHistory ofOnlyNode(LedgerHistory ledgers, Local local) {
-        return new FleetHistory(List.of(), Optional.empty(), ledgers, local, /* onlyNode= */ true);
+        return new FleetHistory(List.of(), Optional.empty(), ledgers, local, LedgerHistory.NONE, /* onlyNode= */ true);
     }
 
     /** Whether runs can be on other servers. */
@@ -343,6 +357,7 @@ public final class FleetHistory implements History {
         return fromItsNode(run, source -> source.tail(run, afterLine))
                 .recover(missing -> askRedis(server -> server.tail(run, afterLine))
                         .map(tails -> tails.get(0))
+                        .recover(notInRedis -> captured.tail(run, afterLine))
                         .recover(notStored -> Future.failedFuture(missing)));
     }
 
@@ -354,9 +369,10 @@ public final class FleetHistory implements History {
             return local.disk().get().chunk(run, offset);
         }
         return fromItsNode(run, source -> chunkFrom(source, run, offset))
-                .recover(missing -> offset > 0 || run.kind() != RunKind.JOB
+                .recover(missing -> offset > 0
                         ? Future.failedFuture(missing)
-                        : tailInstead(run, String.valueOf(missing.getMessage()))
+                        : captured.chunk(run, 0)
+                                .recover(notCaptured -> tailInstead(run, String.valueOf(missing.getMessage())))
                                 .recover(noTail -> Future.failedFuture(missing)));
     }
 
@@ -369,6 +385,14 @@ public final class FleetHistory implements History {
     }
 
     private Future<OutputChunk> tailInstead(RunReference run, String reason) {
+        if (run.kind() != RunKind.JOB) {
+            return tail(run, 0)
+                    .map(tail -> OutputChunk.of(
+                            run.node().orElse(""),
+                            tail.text(),
+                            Optional.empty(),
+                            List.of(CapturedOutputs.ONLY_LAST_LINES)));
+        }
         List<String> reasons = List.of("only its last lines are available, because " + reason);
         return tail(run, 0)
                 .map(OutputPart::text)
@@ -384,8 +408,7 @@ public final class FleetHistory implements History {
     /** Tries each way to the run's node. If all fail, the best informed source gives the reason. */
     private <T> Future<T> fromItsNode(RunReference run, Function<History, Future<T>> request) {
         if (run.kind() != RunKind.JOB) {
-            return Future.failedFuture(
-                    MissingOutput.gone("it is an exec or a socket lock, whose output is not captured"));
+            return Future.failedFuture(MissingOutput.gone(whyNotKept(run)));
         }
         boolean own = local.self().isPresent() && local.self().equals(run.node());
         List<Supplier<Future<T>>> attempts = new ArrayList<>();
@@ -412,6 +435,14 @@ public final class FleetHistory implements History {
                     attempt.get().recover(later -> Future.failedFuture(betterInformed(run, earlier, later))));
         }
         return result;
+    }
+
+    private String whyNotKept(RunReference run) {
+        if (!Set.of(RunKind.EXEC, RunKind.MULTI_EXEC, RunKind.DEPLOYMENT).contains(run.kind())) {
+            return "it is a socket lock, whose output is not captured";
+        }
+        return "it ran under exec, so " + ExecMessages.whereOutputWent(run.nodeName())
+                + (onlyNode ? "" : ". exec --capture keeps the last lines of a job's newest runs once they end");
     }
 
     private <T> Future<T> throughRelay(RunReference run, Function<History, Future<T>> request) {

@@ -45,9 +45,14 @@ public record FailedRuns(
             String output = current.events().outputTail() == 0
                     ? ""
                     : outputs.apply(end.run().runId()).orElse("");
-            records.put(KIND, end.indexerId(), FailedRun.of(end, output).toJson(), KEPT)
+            store(records, end, output)
                     .onFailure(cause -> LOG.debug("the details of a failed run were not stored", cause));
         }
+    }
+
+    /** Stores the details of a failed run, with the end of its masked output. */
+    public static Future<Void> store(SharedRecords records, Released end, String output) {
+        return records.put(KIND, end.indexerId(), FailedRun.of(end, output).toJson(), KEPT);
     }
 
     /** Adds the details that are stored. Never fails: a message without them is better than none. */

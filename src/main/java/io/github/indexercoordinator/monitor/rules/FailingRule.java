@@ -3,7 +3,9 @@ package io.github.indexercoordinator.monitor.rules;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.lock.AtMostOnce;
+import io.github.indexercoordinator.lock.CapturedFailure;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.MeasuredDuration;
 import io.github.indexercoordinator.lock.Retry;
@@ -58,6 +60,7 @@ final class FailingRule implements HealthRule {
         LockStatus lock = job.lock();
         Duration restoreTime = job.settings().ttl().multipliedBy(3);
         return job.isCurrent()
+                && job.settings().policy().enabled()
                 && job.lastRun().failures().times() > 0
                 && Retry.outstanding(lock.ledger())
                         .filter(retry -> Instant.ofEpochMilli(retry.dueAtMicros() / 1000)
@@ -88,13 +91,13 @@ final class FailingRule implements HealthRule {
                 && job.runs().failures().size() == 1;
         String times = count == 1 ? "" : " " + count + " times in a row, " + (oneNode ? "all" : "last");
         String execResult = execResult(job, failures.node());
+        String error = failures.error().text().equals(last.detail()) || !execResult.isEmpty()
+                ? ""
+                : failures.error().text();
         String summary = job.name() + " failed" + times + " on " + failures.node() + execResult + cause(last);
         return Problem.critical(kind(), job.name(), summary, remedy(job, failures.node(), failures.runId(), fleet))
                 .withSince(Instant.ofEpochMilli(failures.sinceMillis()))
-                .withOutput(
-                        failures.error().text().equals(last.detail()) || !execResult.isEmpty()
-                                ? ""
-                                : failures.error().text())
+                .withOutput(capturedError(job, failures.runId()).orElse(error))
                 .withRun(failures.runId())
                 .withFailures(count);
     }
@@ -156,20 +159,31 @@ final class FailingRule implements HealthRule {
                 + (failure.detail().isEmpty() ? "" : ": " + failure.detail());
         return Problem.warning(kind(), job.name(), summary, remedy(job, failure.node(), failure.runId(), fleet))
                 .withSince(failure.since())
-                .withOutput(failure.error())
+                .withOutput(capturedError(job, failure.runId()).orElse(failure.error()))
                 .withRun(failure.runId())
                 .withFailures(failure.times());
     }
 
+    private static Optional<String> capturedError(JobStatus job, String runId) {
+        return CapturedFailure.of(job.lock().ledger(), runId).map(CapturedFailure::errorLine);
+    }
+
     private static String remedy(JobStatus job, String node, String runId, FleetSnapshot fleet) {
+        String logs = "indexer-coordinator logs " + job.name() + (runId.isEmpty() ? "" : " --run=" + runId);
+        if (capturedError(job, runId).isPresent()) {
+            return logs;
+        }
         if (job.runs().failureOn(node).filter(RunStats.NodeFailure::byExec).isPresent()) {
-            return "It ran under exec, which keeps no output. Check the caller's log on " + node;
+            return "It ran under exec, so " + ExecMessages.whereOutputWent(node)
+                    + (fleet.configuration().events().outputTail() > 0
+                                    && StoreConnections.hasSharedStore(fleet.configuration())
+                            ? ". With exec --capture, this message includes its last lines"
+                            : "");
         }
         return fleet.outputOnlyOn(node)
                         .filter(only -> StoreConnections.hasSharedStore(fleet.configuration()))
                         .map(only -> "The output is on " + only + ". Run there: ")
                         .orElse("")
-                + "indexer-coordinator logs " + job.name()
-                + (runId.isEmpty() ? "" : " --run=" + runId);
+                + logs;
     }
 }

@@ -113,6 +113,11 @@ final class SlotSite implements AutoCloseable {
         return start(List.of(), "web1", /* jvm= */ true, arguments, more);
     }
 
+    /** Runs a command with a JVM and a shell redirection. */
+    Process redirected(String redirection, String arguments, String... more) throws IOException {
+        return start(List.of("sh", "-c", "exec \"$@\" " + redirection, "sh"), "web1", /* jvm= */ true, arguments, more);
+    }
+
     /** Runs a command on web1 as a user with this group, who cannot read the configuration. Needs root. */
     Process asNobody(int group, String arguments, String... more) throws IOException {
         List<String> user = List.of("setpriv", "--reuid=65534", "--regid=" + group, "--clear-groups");
@@ -130,6 +135,7 @@ final class SlotSite implements AutoCloseable {
         builder.environment().put("XDG_CACHE_HOME", "/dev/null");
         builder.environment().put("INDEXER_DOOR", socket(server).toString());
         builder.environment().put("FROM_CRON", "variable");
+        builder.environment().put("CRON_TOKEN", "from-variable");
         Process call = builder.start();
         calls.add(call);
         return call;

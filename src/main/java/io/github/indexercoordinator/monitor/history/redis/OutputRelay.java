@@ -61,10 +61,7 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
 
     @Override
     public Future<OutputPart> tail(RunReference run, long afterLine) {
-        return request(
-                        run,
-                        JsonObject.of(TAIL, run.id(), "after", afterLine),
-                        "it is down, or runs an earlier release, which keeps output only in memory")
+        return request(run, JsonObject.of(TAIL, run.id(), "after", afterLine), "it may be down")
                 .map(OutputPart::read);
     }
 

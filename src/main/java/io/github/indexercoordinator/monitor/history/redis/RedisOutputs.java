@@ -98,7 +98,7 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
             busy = true;
             outputs.apply(released.run().runId())
                     .filter(text -> !text.isEmpty())
-                    .<Future<?>>map(text -> write(released, last(text)))
+                    .<Future<?>>map(text -> write(released, text, json))
                     .orElseGet(Future::succeededFuture)
                     .onComplete(written -> done(released, written.succeeded()));
         }
@@ -111,22 +111,23 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
                 waiting.addLast(released);
             }
         }
+    }
 
-        private Future<?> write(Released released, String text) {
-            String stream = names.outputs(released.indexerId());
-            Request add = Request.cmd(Command.XADD)
-                    .arg(stream)
-                    .arg("MAXLEN")
-                    .arg(MOST_RUNS)
-                    .arg("*")
-                    .arg("event")
-                    .arg(json.write(released).encode())
-                    .arg("output")
-                    .arg(text);
-            return redis.apply(add)
-                    .compose(added ->
-                            redis.apply(Request.cmd(Command.EXPIRE).arg(stream).arg(KEEP.toSeconds())));
-        }
+    /** Stores the end of a failed run's masked output. */
+    public Future<?> write(Released released, String text, EventJson json) {
+        String stream = names.outputs(released.indexerId());
+        Request add = Request.cmd(Command.XADD)
+                .arg(stream)
+                .arg("MAXLEN")
+                .arg(MOST_RUNS)
+                .arg("*")
+                .arg("event")
+                .arg(json.write(released).encode())
+                .arg("output")
+                .arg(last(text));
+        return redis.apply(add)
+                .compose(added ->
+                        redis.apply(Request.cmd(Command.EXPIRE).arg(stream).arg(KEEP.toSeconds())));
     }
 
     private static String last(String text) {

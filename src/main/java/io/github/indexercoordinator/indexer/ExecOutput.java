@@ -1,0 +1,55 @@
+package io.github.indexercoordinator.indexer;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.Redactor;
+import io.github.indexercoordinator.event.ErrorLine;
+import io.github.indexercoordinator.event.ShortOutput;
+import io.github.indexercoordinator.guard.OutputLines;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Collects the last lines of an {@code exec --capture}. Only those are masked, because the output may be a whole dump. Thread-safe. */
+public final class ExecOutput implements OutputLines.Receiver {
+    private final OutputTail unmasked = new OutputTail(Limits.OUTPUT_BYTES);
+    private final Redactor redactor;
+    private final int eventBytes;
+
+    /** Masks the secrets of the configuration, and those in the caller's variables and command. */
+    public ExecOutput(Configuration configuration, Map<String, String> environment, List<String> command) {
+        redactor = new Redactor(configuration, environment);
+        redactor.addCommand(command);
+        eventBytes = configuration.events().outputTail();
+    }
+
+    @Override
+    public void accept(String line) {
+        unmasked.add(line);
+    }
+
+    @Override
+    public int maskableLength(String unfinished) {
+        return redactor.maskableLength(unfinished);
+    }
+
+    /** The masked last lines. */
+    public OutputPart lastLines() {
+        OutputPart kept = unmasked.after(0, Duration.ZERO);
+        String text = Arrays.stream(kept.text().split("\n", -1))
+                .map(line -> RunOutput.masked(line, redactor::redact))
+                .collect(Collectors.joining("\n"));
+        return new OutputPart(kept.from(), kept.next(), text, Optional.empty());
+    }
+
+    /** The shorter form for the {@code released} event. */
+    String eventTail() {
+        String text = lastLines().text();
+        OutputTail tail = new OutputTail(eventBytes);
+        ShortOutput.overwritten(text).lines().forEach(tail::add);
+        return tail.textWithError(ErrorLine.of(text));
+    }
+}
