@@ -45,12 +45,10 @@ record JobWarnings(Values values, Substitution substitution, String node) {
     /** Inherited settings cause no warning, because {@code defaults} are meant for the other jobs. */
     private void checkWithoutCommand(IndexerSettings job, String path) {
         String id = job.id();
-        if (job.schedule().isPresent()
-                || !job.policy().after().isEmpty()
-                || setsOtherThan(id, Schema.RETRIES, List.of())) {
+        if (NodeProfile.isStartedByNodes(job) || setsOtherThan(id, Schema.RETRIES, List.of())) {
             values.warn(path, new Warning(Warning.Kind.MISSING_HANDLER, id, missingHandler(id), ""));
         }
-        if (job.schedule().isEmpty() && job.policy().after().isEmpty()) {
+        if (!NodeProfile.isStartedByNodes(job)) {
             notForPrefixedLine(
                     id, Schema.TIMEOUT, Duration.ZERO, "put timeout before the line's command, or set hungAfter");
             notForPrefixedLine(id, Schema.WHEN_BUSY, WhenBusy.SKIP, "a call during a run is always skipped");

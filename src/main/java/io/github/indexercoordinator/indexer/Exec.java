@@ -369,8 +369,8 @@ public final class Exec {
                         ? Settlement.ofSlotRun(ended, outcome, order.target().dependents())
                                 .change()
                         : ledger -> ledger.ended(ended, /* completed= */ false);
-                storeResult = () ->
-                        work.release(ended, worked, withCapturedFailure(change, ended), events.announcement(ended, event));
+                storeResult = () -> work.release(
+                        ended, worked, withCapturedFailure(change, ended), events.announcement(ended, event));
                 workload.happened(event);
                 if (ranSlot) {
                     workload.slotRunEnded(outcome.succeeded());

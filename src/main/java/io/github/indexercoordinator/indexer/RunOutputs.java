@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 
 /**
  * Receives the masked output of this node's runs. It keeps the last 64 KiB of each running run and of the last 100 in
@@ -25,7 +24,6 @@ public final class RunOutputs {
 
     private final Archive archive;
     private final boolean logged;
-    private final ToIntFunction<String> maskableLength;
 
     /** Stores the full output. No method may block. */
     public interface Archive {
@@ -49,19 +47,12 @@ public final class RunOutputs {
         this(clock, Archive.NONE, OutputSettings.DEFAULT);
     }
 
-    /** For output without secrets. */
-    public RunOutputs(BootClock clock, Archive archive, OutputSettings settings) {
-        this(clock, archive, settings, String::length);
-    }
-
     /**
      * Keeps output in memory and in the archive.
      *
      * @param clock measures how long a run has printed nothing
-     * @param maskableLength see {@link #maskableLength}
      */
-    public RunOutputs(BootClock clock, Archive archive, OutputSettings settings, ToIntFunction<String> maskableLength) {
-        this.maskableLength = maskableLength;
+    public RunOutputs(BootClock clock, Archive archive, OutputSettings settings) {
         this.clock = clock;
         this.archive = archive;
         logged = settings.log();
@@ -70,11 +61,6 @@ public final class RunOutputs {
     /** Whether output is also copied to the node's log. */
     public boolean logged() {
         return logged;
-    }
-
-    /** How much of an unfinished line can be masked without the rest. What follows may be the start of a secret. */
-    int maskableLength(String unfinished) {
-        return maskableLength.applyAsInt(unfinished);
     }
 
     private final class Output {

@@ -66,11 +66,8 @@ final class NodeHistory {
         recent = new RecentEvents(json, wallClock);
         recorder = directory.map(root -> new RunRecorder(root, settings, json, wallClock, FreeSpace.OF_FILE_SYSTEM));
         crashes = stateDirectory.map(state -> new CrashMarker(state, configuration, wallClock));
-        outputs = new RunOutputs(
-                host.clock(),
-                recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE,
-                settings,
-                live.redactor()::maskableLength);
+        outputs =
+                new RunOutputs(host.clock(), recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE, settings);
         createdAt = wallClock.instant();
         int maxLength = configuration.history().maxLength();
         losses = new LossReporters(

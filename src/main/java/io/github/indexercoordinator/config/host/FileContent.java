@@ -21,12 +21,19 @@ public final class FileContent {
     public static final class Unreadable extends IOException {
         private static final long serialVersionUID = 1L;
 
+        private boolean denied;
+
         public Unreadable(Path file, String why) {
             super(file + " " + why);
         }
 
         private Unreadable(FileAccess.NoResponseException hung) {
             super(hung.getMessage());
+        }
+
+        /** Whether {@link #read} lacked the permission. */
+        public boolean isDenied() {
+            return denied;
         }
 
         public static Unreadable of(Path file) {
@@ -66,7 +73,9 @@ public final class FileContent {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(LONGEST + 1);
         } catch (IOException e) {
-            throw Unreadable.of(file);
+            Unreadable unreadable = Unreadable.of(file);
+            unreadable.denied = e instanceof AccessDeniedException;
+            throw unreadable;
         }
         if (bytes.length > LONGEST) {
             throw new Unreadable(file, "is larger than 1 MiB");

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.Deployment;
@@ -77,8 +78,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             case UNREADABLE_STATE ->
                 recoveredOrRemoved(subject.startsWith(Subjects.RECORDS_PREFIX) || isConfigured(subject));
             case STORE_DOWN -> recoveredOrRemoved(isUp(subject));
-            case NO_NODES ->
-                recoveredOrRemoved(subject.equals(Subjects.FLEET) ? hasRunningNode() : isConfigured(subject));
+            case NO_NODES -> recoveredOrRemoved(subject.equals(Subjects.FLEET) ? hasRunningNode() : isEnabled(subject));
             case TOO_FEW_NODES -> recoveredOrRemoved(TooFewNodesRule.hasSameMinimum(ended, fleet));
             case EXEC_FAILED ->
                 fleet.sharedLocks()
@@ -259,6 +259,11 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
 
     private boolean isConfigured(String job) {
         return fleet.configuration().indexers().containsKey(job);
+    }
+
+    private boolean isEnabled(String job) {
+        IndexerSettings settings = fleet.configuration().indexers().get(job);
+        return settings != null && settings.policy().enabled();
     }
 
     private boolean isUp(String store) {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.command.ShellLine;
@@ -10,6 +11,7 @@ import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.guard.ProgramFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
@@ -32,7 +34,13 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
         this(searchPath, user, true);
     }
 
-    private record Start(String program, String directory, String searchPath, boolean encodable) {}
+    /** @param unknownEnvironment why the job's env files could not be read, which may set the search path */
+    private record Start(
+            String program,
+            String directory,
+            String searchPath,
+            boolean encodable,
+            Optional<Finding> unknownEnvironment) {}
 
     /** Checks the jobs that may run on this node. A name that is only used as a lock needs no program. */
     public List<Finding> of(Configuration configuration) {
@@ -61,7 +69,8 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
     private Optional<Finding> ofShellLine(IndexerSettings job) {
         Start shell = start(job);
         return ShellLine.firstProgram(job.command())
-                .map(program -> new Start(program, shell.directory(), shell.searchPath(), shell.encodable()))
+                .map(program -> new Start(
+                        program, shell.directory(), shell.searchPath(), shell.encodable(), shell.unknownEnvironment()))
                 .map(program -> of(program, job.id()))
                 .filter(finding -> finding.grade() == Finding.Grade.PROBLEM)
                 .filter(finding -> of(shell, job.id()).grade() != Finding.Grade.PROBLEM)
@@ -86,16 +95,37 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
 
     private Start start(IndexerSettings job) {
         String inherited = searchPath.isEmpty() ? ProgramFiles.DEFAULT_PATH : searchPath;
+        Optional<Finding> unknownEnvironment = Optional.empty();
+        try {
+            inherited = EnvFile.read(job).getOrDefault("PATH", inherited);
+        } catch (IOException | InvalidPathException e) {
+            // Operators are often not meant to read these files.
+            unknownEnvironment = Optional.of(
+                    !asNodeUser && e instanceof FileContent.Unreadable file && file.isDenied()
+                            ? Finding.ok(
+                                    "command",
+                                    job.id()
+                                            + " was not checked, because this user cannot read its envFile; to check it, run doctor as "
+                                            + user)
+                            : Finding.problem(
+                                    "command",
+                                    job.id() + " cannot start: envFile " + e.getMessage(),
+                                    "correct the file, or the job's envFile"));
+        }
         return new Start(
                 job.command().get(0),
                 job.directory(),
                 job.environment().getOrDefault("PATH", inherited),
-                encodable(job));
+                encodable(job),
+                unknownEnvironment);
     }
 
     private Finding of(Start start, String indexers) {
         if (!start.encodable()) {
             return Finding.problem("command", NativeText.refusal("the configuration of " + indexers), "");
+        }
+        if (start.unknownEnvironment().isPresent()) {
+            return start.unknownEnvironment().get();
         }
         Path directory = Path.of(start.directory());
         try {

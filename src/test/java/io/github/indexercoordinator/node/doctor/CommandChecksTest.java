@@ -136,6 +136,8 @@ final class CommandChecksTest {
             bin/magento cache:clean  | OK
             cd /srv && bin/elsewhere | OK
             A=b program              | OK
+            source ./vars && feed    | OK
+            www-data php cron.php    | OK
             """)
     void firstProgramOfAShellLineIsChecked(String line, Grade worst) throws Exception {
         program("rwxr-xr-x");
@@ -147,5 +149,23 @@ final class CommandChecksTest {
                 .map(Finding::grade)
                 .contains(worst)
                 .allMatch(grade -> grade.compareTo(worst) <= 0);
+    }
+
+    @Test
+    void envFileMustExistAndMaySetThePath() throws Exception {
+        program("rwxr-xr-x");
+        Path file = Files.writeString(
+                root.resolve("env.yaml"),
+                "jobs: { feed: { command: magento, envFile: .env, directory: %s } }".formatted(root));
+        Configuration configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1").load(file);
+        CommandChecks checks = new CommandChecks("/usr/bin:/bin", ME);
+
+        assertThat(checks.of(configuration))
+                .singleElement()
+                .returns(Grade.PROBLEM, Finding::grade)
+                .asString()
+                .contains(".env does not exist");
+        Files.writeString(root.resolve(".env"), "PATH=" + root.resolve("bin"));
+        assertThat(checks.of(configuration)).map(Finding::grade).containsExactly(Grade.OK);
     }
 }
