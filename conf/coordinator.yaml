@@ -200,7 +200,9 @@ defaults:
   #envFile: []
   # With bash, a shell line fails if any of its steps fails. With sh, only the last step counts.
   #shell: sh
+  # With false, schedules and triggers start no run.
   #enabled: true
+  # Plain text for the dashboard, "status JOB" and notifications.
   #description: ""
   timeout: 12h
   # Report a run as hung after this time. auto: twice the longest recent success, at least 15m. 0s: never.
@@ -221,7 +223,7 @@ defaults:
   after: []
   nodes: []
   expectEvery: 0s
-  # Instead of expectEvery: the cron expression at which something else triggers the job.
+  # Instead of expectEvery: the cron expression at which something else triggers the job, or a list of them.
   expectSchedule: ""
   ping: ""
   whenBehind: 0
