@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 /** Warns about variables that only cron reads, and about shell syntax in settings that no shell reads. */
 record CronHabitWarnings(Values values, IndexerSettings job) {
     private static final Pattern EXPANSION = Pattern.compile("(?<![^:])~(?=/|$)|\\$\\{?([A-Za-z_]\\w*+)}?");
-    private static final Pattern SUBSTITUTION = Pattern.compile("(\\$\\(|`)[a-z/]{2,40}[ )`]");
+    private static final Pattern SUBSTITUTION = Pattern.compile("(\\$\\(|`)[a-z/]{2,40}\\d?[ )`]");
 
     /** Other values with a {@code $} may be passwords or patterns. */
     private static final Pattern REFERS_TO_VARIABLE =
-            Pattern.compile("(?<![^:])~(/|$)|(?<![^/:= -])\\$[A-Z_]{2,}+(?![^/:. -])");
+            Pattern.compile("(?<![^:])~(/|$)|(?<![^/:=_ -])\\$[A-Z_][A-Z_\\d]++(?![^/:. -])|^\\$[a-z_]++/");
 
     void check() {
         checkPath(Schema.DIRECTORY_OF_INDEXER, job.directory());
@@ -54,7 +54,10 @@ record CronHabitWarnings(Values values, IndexerSettings job) {
                 Timetable.of(job)
                         .filter(times -> !times.zone().getId().equals(value))
                         .map(times -> "write scheduleZone: " + value);
-            case "MAILTO" -> when(!value.isEmpty(), "add a mail target to notify.targets, with to: " + value);
+            case "MAILTO" ->
+                when(
+                        !value.isEmpty(),
+                        "add a mail target to notify.targets, with to: " + (value.contains("@") ? value : "ADDRESS"));
             case "MAILFROM" -> Optional.of("in a mail target under notify.targets, write from: " + value);
             case "RANDOM_DELAY" -> Optional.of("start the line with sleep $(shuf -n1 -i0-" + value + ")m &&");
             case "SHELL" ->

@@ -20,12 +20,18 @@ import java.util.regex.Pattern;
  * number and never its text, which may be a secret.
  */
 public final class EnvFile {
-    private static final Pattern IGNORED = Pattern.compile("[\\h\\n]++|#[^\\n]*+|export\\h++\\w++\\h*+\\n");
+    private static final Pattern IGNORED =
+            Pattern.compile("[\\h\\n\\x{FEFF}]++|#[^\\n]*+|(export(\\h++\\w++)++|set [-+]a)\\h*+\\n");
     private static final Pattern NAME = Pattern.compile("(?:export\\h++)?([A-Za-z_]\\w*+)\\h*+=\\h*+");
-    private static final Pattern SINGLE_QUOTED = Pattern.compile("'((?:[^']++|'\\\\'')*+)'");
+    private static final Pattern SINGLE_QUOTED = Pattern.compile("'((?:[^']++|'\\\\''|'\"'\"')*+)'");
     private static final Pattern DOUBLE_QUOTED = Pattern.compile("(?s)\"((?:[^\"\\\\]++|\\\\.)*+)\"");
     private static final Pattern UNQUOTED = Pattern.compile("(?!['\"“”„‘’])((?:\\h*+(?!(?<=\\h)#)[^\\h\\n]++)*+)");
-    private static final Pattern END = Pattern.compile("\\h*+(?:#[^\\n]*+)?\\n");
+    private static final Pattern END = Pattern.compile(";?\\h*+(?:#[^\\n]*+)?\\n");
+
+    private static final Pattern SEVERAL = Pattern.compile("export\\h++\\w++=[^\\s'\"]*+\\h++\\w++=");
+
+    /** Linux passes no longer variable to a process. */
+    private static final int MAX_BYTES = 128 * 1024 - 2;
 
     private final Path file;
     private final String text;
@@ -73,7 +79,9 @@ public final class EnvFile {
     private void addTo(Map<String, String> variables) throws IOException {
         while (at < text.length()) {
             int start = at;
-            if (skip(NAME)) {
+            if (skip(SEVERAL)) {
+                throw error(start, "write one variable on each line");
+            } else if (skip(NAME)) {
                 String name = match.group(1);
                 String value = value();
                 Optional<String> refusal = refusal(name, value);
@@ -81,9 +89,14 @@ public final class EnvFile {
                     throw error(
                             start, refusal.orElse("text follows the closing quote; check the quotes of this value"));
                 }
+                if ((name + value).getBytes(UTF_8).length > MAX_BYTES) {
+                    throw error(start, "the value is larger than 128 KiB; let the program read it from a file");
+                }
                 variables.put(name, value);
             } else if (!skip(IGNORED)) {
-                throw error(start, "expected NAME=value; put quotes around a value that has several lines");
+                throw error(
+                        start,
+                        "expected NAME=value, with letters, digits and _ in the name; put quotes around a value that has several lines");
             }
         }
     }
@@ -91,7 +104,7 @@ public final class EnvFile {
     /** A backslash has its meaning in a shell only where that is needed to read the quotes as a shell does. */
     private String value() throws IOException {
         if (skip(SINGLE_QUOTED)) {
-            return match.group(1).replace("'\\''", "'");
+            return match.group(1).replace("'\\''", "'").replace("'\"'\"'", "'");
         }
         if (skip(DOUBLE_QUOTED)) {
             return match.group(1).replaceAll("\\\\([\"\\\\$`])", "$1");

@@ -85,7 +85,7 @@ public final class Redactor {
 
     /** Output arrives line by line, so each line of a secret counts as a secret. */
     private void remember(String secret) {
-        Stream.of(secret, percentDecoded(secret))
+        Stream.of(secret, percentDecoded(secret), secret.replace("\\n", "\n"))
                 .flatMap(String::lines)
                 .map(String::strip)
                 .filter(line -> line.length() >= MIN_LENGTH && !SecretRules.isOrdinaryWord(line))

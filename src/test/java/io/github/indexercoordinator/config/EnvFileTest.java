@@ -21,6 +21,7 @@ final class EnvFileTest {
         A=plain words              ¦ plain words
         ⏎# note⏎  export A = b # c ¦ b
         A=b#c⏎export A             ¦ b#c
+        set -a⏎A='b'"'"'c';⏎set +a ¦ b'c
         A=#c                       ¦ #c
         A= # c                     ¦ ´´
         A=first⏎A=$HOME `id` \\n=  ¦ $HOME `id` \\n=
@@ -41,6 +42,7 @@ final class EnvFileTest {
             strings = {
                 "hunter2",
                 "A: hunter2",
+                "export A=1 B=hunter2",
                 "A='hunter2",
                 "A=\"hunter2\nB=\"c\"",
                 "A='a'hunter2",
@@ -57,9 +59,18 @@ final class EnvFileTest {
 
     @Test
     void sizeIsLimited() throws Exception {
-        assertThat(read("A=" + "a ".repeat(100_000) + "\nB=\"" + "\\\"a".repeat(100_000) + '"'))
+        assertThat(read("A=" + "a ".repeat(50_000) + "\nB=\"" + "\\\"a".repeat(50_000) + '"'))
                 .containsOnlyKeys("A", "B");
+        assertThatThrownBy(() -> read("A=" + "a".repeat(200_000))).hasMessageContaining(".env:1: ");
         assertThatThrownBy(() -> read("#".repeat(2_000_000))).hasMessageEndingWith("is larger than 1 MiB");
+    }
+
+    @Test
+    void keyWithEscapedLineBreaksIsMaskedLineByLine() throws Exception {
+        assertThat(new Redactor()
+                        .with(read("PRIVATE_KEY=\"BEGIN\\nhunter2\\nEND\""))
+                        .redact("hunter2"))
+                .isEqualTo("***");
     }
 
     private Map<String, String> read(String text) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,7 +59,16 @@ final class ShellWarningsTest {
                 "run() { false; }; run",
                 "{ false; ls; } && ls",
                 "(false; ls) && ls",
-                "false; ls && ls"
+                "false; ls && ls",
+                "timeout 60 sh -c 'false | cat'",
+                "sh -ec 'false; ls'",
+                "exec false | cat",
+                "(set -e; false; ls); ls",
+                "false; code=$?; ls",
+                "false; ls -d . -I$?",
+                "false; code=$?; ls; exit $code",
+                "false; if [ $? != 0 ]; then exit 1; fi",
+                "false \"$${A:-it's}\""
             })
     void warnsExactlyIfTheFailureIsHidden(String line) throws Exception {
         for (String shell : List.of("", "shell: bash")) {
@@ -103,7 +113,13 @@ final class ShellWarningsTest {
                 "work $'a'",
                 "[ a == b ] && work",
                 "work &> log",
-                "((1 > 0)) && work"
+                "((1 > 0)) && work",
+                "work > $HOSTNAME.sql",
+                "work $((1 + RANDOM % 9))",
+                "work $'it\\'s'",
+                "trap alert ERR; work",
+                "echo -ne a",
+                "work $(<file)"
             })
     void bashSyntaxNeedsBash(String line) {
         assertThat(load.of(job(line, "shell: sh")).warnings())
@@ -154,6 +170,7 @@ final class ShellWarningsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"${HOME} ", "$(", "( ", "a() ", "if ", "a&", "{a,", "read ", "<<a "})
+    @Tag("slow")
     void hugeLineLoads(String part) {
         assertThat(load.of(job("x " + part.repeat(30_000), ""), Map.of("HOME", "/home"))
                         .indexers())

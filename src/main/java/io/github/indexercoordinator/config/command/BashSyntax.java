@@ -44,6 +44,7 @@ final class BashSyntax {
 
     private static final List<Form> FORMS = List.of(
             new Form("<(…) or >(…)", "[<>]\\("),
+            new Form("$(<FILE)", "\\$\\(<[^\\s)]++\\)"),
             new Form("<<<", "^\\d?<<<"),
             new Form("|&", "^\\|&"),
             new Form(">&FILE", "^>& *[^\\d $-]"),
@@ -52,8 +53,8 @@ final class BashSyntax {
             new Form("an array or +=", "^\\w++(=\\(|\\+=)"),
             new Form("${NAME…} with /, ^, [ or an offset", "\\$\\{(!\\w|\\w++([/^,\\[]|:[\\d ]))"),
             new Form(
-                    "${RANDOM} or a similar variable",
-                    "(\\$\\{?|\\$\\(\\([ (]{0,9})(RANDOM|SECONDS|PIPESTATUS|EUID|BASH_\\w+)\\b"));
+                    "${RANDOM}, ${HOSTNAME} or a similar variable",
+                    "(\\$\\{?|\\$(\\(\\(|\\[)[\\d (+*-]{0,20})(HOSTNAME|UID|RANDOM|SECONDS|PIPESTATUS|EUID|BASH_\\w+)\\b"));
 
     private BashSyntax() {}
 
@@ -83,8 +84,8 @@ final class BashSyntax {
         if (program.matches("\\[|test") && words.contains("==")) {
             return Optional.of("== in a test");
         }
-        return program.equals("echo") && words.indexOf("-e") == 1
-                ? Optional.of("echo -e")
+        return String.join(" ", words).matches("(?s)(echo -n?en?|printf -v|read -r?a) .*|trap .* ERR")
+                ? Optional.of("this form of " + program)
                 : Optional.of(program).filter(COMMANDS::contains);
     }
 }

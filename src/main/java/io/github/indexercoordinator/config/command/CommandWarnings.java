@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 public record CommandWarnings(
         List<Integer> successCodes, Optional<String> defaultChildWait, UnaryOperator<String> quote) {
     private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
-    private static final String USE_BASH = "write shell: bash, or for a list: [bash, -eo, pipefail, -c, 'LINE']";
+
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
 
     private static final Pattern SCHEDULE = Pattern.compile("^\\h*([\\d*][\\d*/,-]*\\h+){3}\\S+\\h+\\S+\\h");
@@ -58,7 +58,7 @@ public record CommandWarnings(
         }
         line.filter(text -> ShellLine.usesPosixShell(command))
                 .flatMap(BashSyntax::in)
-                .ifPresent(syntax -> warnings.add(syntax + " needs Bash, but sh runs this line; " + USE_BASH));
+                .ifPresent(syntax -> warnings.add(syntax + " needs Bash, but sh runs this line; " + useBash(command)));
         if (defaultChildWait.isPresent()
                 && line.filter(ShellLine::endsInBackground).isPresent()) {
             warnings.add("the work that & starts in the background is killed " + defaultChildWait.get()
@@ -85,7 +85,10 @@ public record CommandWarnings(
             Optional<Cause> underBash = HiddenFailures.in(Shell.BASH.command(line.orElseThrow()));
             if (underBash.isEmpty()) {
                 return (cause == Cause.PIPE ? "the last command of a pipe" : "a later command")
-                        + " can hide a failure, so the run would succeed; " + USE_BASH;
+                        + " can hide a failure, so the run would succeed; " + useBash(command);
+            }
+            if (underBash.get() == Cause.INNER_SHELL) {
+                return "the inner shell can hide a failure, even with shell: bash; start it as bash -eo pipefail -c";
             }
             return underBash.get() == Cause.BACKGROUND
                     ? "a single & can hide a failure of the command before it; write && to run the commands in order"
@@ -97,6 +100,13 @@ public record CommandWarnings(
     /** Why a simple command must not become a job, if it starts a scheduler or a queue consumer. */
     public static Optional<String> unfitAsJob(List<String> words) {
         return scheduler(words).or(() -> consumer(words));
+    }
+
+    /** The {@code shell} setting does not change a list. */
+    private static String useBash(List<String> command) {
+        boolean mayBeLine = Shell.SH.command(command.get(command.size() - 1)).equals(command);
+        return "write " + (mayBeLine ? "shell: bash, or for a list" : "command")
+                + ": [bash, -eo, pipefail, -c, 'LINE']";
     }
 
     private static boolean isComment(String line) {

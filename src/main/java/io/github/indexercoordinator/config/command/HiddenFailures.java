@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the places in a shell line where a step can fail while the line succeeds. A failure counts as handled in a
- * condition, in a statement with {@code ||}, and if the next statement reads {@code $?}.
+ * condition, in a statement with {@code ||}, and if the line examines {@code $?}. Substitutions are not searched.
  */
 final class HiddenFailures {
     /** Their failure is of no interest, or ends the shell anyway. */
@@ -31,7 +31,7 @@ final class HiddenFailures {
             "trap",
             "shift",
             "shopt",
-            "exec",
+            "ulimit",
             "exit",
             "return",
             "break",
@@ -50,7 +50,8 @@ final class HiddenFailures {
     enum Cause {
         PIPE,
         NEXT_COMMAND,
-        BACKGROUND
+        BACKGROUND,
+        INNER_SHELL
     }
 
     /** What happens if the command that was just read fails, from the least to the most serious. */
@@ -70,7 +71,8 @@ final class HiddenFailures {
     /** The position of the last statement that only the option {@code -e} keeps from hiding a failure. */
     private int lastGuarded = -1;
 
-    private HiddenFailures(String line) {
+    private HiddenFailures(String line, int depth) {
+        this.depth = depth;
         tokens = ShellScanner.scan(ShellLine.withQuotedAmpersands(line)).stream()
                 .filter(token -> token.kind() != Kind.COMMENT && token.kind() != Kind.REDIRECTION)
                 .toList();
@@ -78,9 +80,13 @@ final class HiddenFailures {
 
     /** The first cause in a command that starts a shell with a line. */
     static Optional<Cause> in(List<String> command) {
+        return in(command, 0);
+    }
+
+    private static Optional<Cause> in(List<String> command, int depth) {
         int index = ShellLine.indexIn(command).orElseThrow();
         String line = command.get(index);
-        HiddenFailures search = new HiddenFailures(line);
+        HiddenFailures search = new HiddenFailures(line, depth);
         search.setOptions(command.subList(0, index));
         search.pipefail |= line.contains("PIPESTATUS");
         var unused = search.statements();
@@ -88,6 +94,10 @@ final class HiddenFailures {
                 || search.tokens.stream().anyMatch(token -> token.is("wait"))
                 || ShellLine.endsInBackground(line)) {
             search.found.removeIf(Cause.BACKGROUND::equals);
+        }
+        // The line saves an exit code, cleans up, and then decides by itself.
+        if (line.contains("=$?") && search.tokens.stream().anyMatch(token -> token.is("exit", "[", "[[", "test"))) {
+            search.found.removeIf(Cause.NEXT_COMMAND::equals);
         }
         return search.found.stream().findFirst();
     }
@@ -123,7 +133,7 @@ final class HiddenFailures {
 
     private static boolean readsExitCode(List<Token> statement) {
         return (statement.size() == 1 && statement.get(0).is("exit"))
-                || (!statement.get(0).is("echo", "printf")
+                || (statement.get(0).is("exit", "if", "case", "[", "[[", "test")
                         && statement.stream()
                                 .anyMatch(token -> token.text().contains("$?")
                                         || token.text().contains("PIPESTATUS")));
@@ -174,7 +184,7 @@ final class HiddenFailures {
         depth++;
         Risk risk =
                 switch (tokens.get(at - 1).text()) {
-                    case "(" -> statements(")") == Risk.NONE ? Risk.NONE : ofFailure();
+                    case "(" -> subshell();
                     case "{" -> statements("}");
                     case "if" -> branches("then", "fi", "elif");
                     case "case" -> branches(")", "esac", ";;");
@@ -183,6 +193,13 @@ final class HiddenFailures {
         depth--;
         at = Math.min(at + 1, tokens.size());
         return risk;
+    }
+
+    private Risk subshell() {
+        boolean outside = errexit;
+        Risk risk = statements(")");
+        errexit = outside;
+        return risk == Risk.NONE ? risk : ofFailure();
     }
 
     private Risk branches(String afterCondition, String end, String nextCondition) {
@@ -224,10 +241,14 @@ final class HiddenFailures {
             return Risk.NONE;
         }
         Optional<String> program = words.stream()
-                .filter(word -> !ASSIGNMENT.matcher(word).lookingAt())
+                .filter(word ->
+                        !word.equals("exec") && !ASSIGNMENT.matcher(word).lookingAt())
                 .findFirst();
         if (program.equals(Optional.of("set"))) {
             setOptions(words);
+        }
+        if (ShellLine.indexIn(words).isPresent() && in(words, depth + 1).isPresent()) {
+            found.add(Cause.INNER_SHELL);
         }
         boolean canFail = program.map(name -> !HARMLESS.contains(name))
                 .orElseGet(() -> words.stream().anyMatch(SUBSTITUTION.asPredicate()));

@@ -12,6 +12,11 @@ public final class ShellScanner {
     private static final Pattern REDIRECTION = Pattern.compile("[0-9&]?(<<<|<<-?|>>|[<>][&|>]?)(?!\\()[ \\t]*");
     private static final Pattern OPERATOR = Pattern.compile("&&|\\|[|&]?|;;?|[&()\\n]");
 
+    /** These two can contain a single apostrophe. */
+    private static final Pattern BASH_STRING = Pattern.compile("\\$'(?:[^'\\\\]++|\\\\.)*+'");
+
+    private static final Pattern SIMPLE_EXPANSION = Pattern.compile("\\$\\{[^\"${}]*+}");
+
     private final String line;
     private final List<Token> tokens = new ArrayList<>();
     private final Deque<String> hereDocuments = new ArrayDeque<>();
@@ -40,9 +45,11 @@ public final class ShellScanner {
             return kind == Kind.WORD;
         }
 
-        /** The text without any quote characters, which is accurate enough to recognize a program or an option. */
+        /** The text without its quotes, which is accurate enough to recognize a program, an option or an inner line. */
         public String unquoted() {
-            return text.replace("'", "").replace("\"", "");
+            return text.matches("'[^']*+'|\"[^\"]*+\"")
+                    ? text.substring(1, text.length() - 1)
+                    : text.replace("'", "").replace("\"", "");
         }
     }
 
@@ -132,7 +139,9 @@ public final class ShellScanner {
     private boolean open(Deque<Character> closers, char closer) {
         char current = line.charAt(at);
         boolean quoted = closer == '"';
-        if (line.startsWith("${", at)
+        if (current == '$' && skip(quoted ? SIMPLE_EXPANSION : BASH_STRING)) {
+            at--;
+        } else if (line.startsWith("${", at)
                 || (line.startsWith("(", at + 1) && (quoted ? "$" : "$<>=").indexOf(current) >= 0)) {
             at++;
             closers.push(line.charAt(at) == '{' ? '}' : ')');

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config.crontab;
 
+import io.github.indexercoordinator.config.command.ShellLine;
 import io.github.indexercoordinator.config.command.ShellScanner;
 import io.github.indexercoordinator.config.command.ShellScanner.Kind;
 import io.github.indexercoordinator.config.command.ShellScanner.Token;
@@ -38,7 +39,8 @@ final class CronCommand {
         writtenInput = command.substring(written.length());
         line = written.replaceAll("\\\\([%\\\\])", "$1");
         directory = variables.getOrDefault("HOME", "/");
-        simplifyEnd();
+        line = withoutEnding(line);
+        keepOutput();
         moveDirectory();
         removeFlock();
     }
@@ -78,11 +80,12 @@ final class CronCommand {
                 + (compound ? "( " + line + " )" : line);
     }
 
-    /** The command for a crontab, such that all of it runs on only one server. */
+    /** The command for a crontab, such that all of it runs on only one server, and in the foreground. */
     String prefixed(String job) {
-        boolean simple = written.matches("\\S*/[\\w./ =:,@+-]*") && !written.matches("\\S*[=$`<>|&;(].*");
-        return "indexer-coordinator exec -q --slot " + job + " -- "
-                + (simple ? written : shell() + " -c " + quoted(written)) + writtenInput;
+        String text = ShellLine.withPosixRedirections(withoutEnding(written));
+        boolean simple = text.matches("[\\w./-]*/[\\w./-]+( [\\w./ =:,@+-]*)?");
+        return "indexer-coordinator exec -q --slot " + job + " -- " + (simple ? text : shell() + " -c " + quoted(text))
+                + writtenInput;
     }
 
     /** Uses no backslash, which cron would interpret. */
@@ -94,17 +97,22 @@ final class CronCommand {
         return ShellScanner.scan(line);
     }
 
-    /** Removes a final comment, a final {@code &}, and redirections that only keep cron from sending mail. */
-    private void simplifyEnd() {
+    /** Removes a final comment and a final {@code &}. */
+    private String withoutEnding(String text) {
+        return text.substring(
+                0,
+                ShellScanner.scan(text).stream()
+                        .filter(token ->
+                                token.kind() != Kind.COMMENT && !token.is(";") && (!token.is("&") || hasInput()))
+                        .mapToInt(Token::end)
+                        .max()
+                        .orElse(0));
+    }
+
+    /** Removes the final redirections that only keep cron from sending mail. */
+    private void keepOutput() {
         List<Token> tokens = tokens();
-        int end = tokens.size();
-        while (end > 0
-                && (tokens.get(end - 1).kind() == Kind.COMMENT
-                        || tokens.get(end - 1).is(";")
-                        || (tokens.get(end - 1).is("&") && !hasInput()))) {
-            end--;
-        }
-        int kept = end;
+        int kept = tokens.size();
         while (kept > 1
                 && (tokens.get(kept - 1).is("2>&1")
                         || DISCARDS_OUTPUT.matcher(tokens.get(kept - 1).text()).matches())) {
@@ -116,9 +124,8 @@ final class CronCommand {
                                 token.kind() == Kind.REDIRECTION && token.text().contains(">"))
                 && (tokens.get(kept - 1).kind() != Kind.OPERATOR
                         || tokens.get(kept - 1).is(")"))) {
-            end = kept;
+            line = line.substring(0, tokens.get(kept - 1).end());
         }
-        line = end == 0 ? "" : line.substring(0, tokens.get(end - 1).end());
     }
 
     /** A line that uses the directory's name keeps its {@code cd}, which preserves symbolic links in {@code $PWD}. */
@@ -157,7 +164,7 @@ final class CronCommand {
                         .text()
                         .matches(
                                 "-[xenoF]+|-[xenoF]*[wE][\\d.]*|--(nonblock(ing)?|nb|exclusive|close|(wait|timeout|conflict-exit-code)(=.*)?)|[\\d.]+")) {
-            waits &= !tokens.get(at).text().matches("-\\w*[nw].*|--[nwt].*");
+            waits &= !tokens.get(at).text().matches("-\\w*n.*|--n.*|(-w|.*=)?0");
             at++;
         }
         if (at + 1 >= tokens.size() || !tokens.get(at + 1).isWord()) {
@@ -166,7 +173,10 @@ final class CronCommand {
         Optional<String> file = path(tokens.get(at));
         String before = line.substring(0, tokens.get(start).start());
         Token next = tokens.get(at + 1);
-        if (file.isPresent()) {
+        boolean afterCd = before.matches("(?s).*\\bcd\\b.*")
+                && !literal(tokens.get(at)).orElse("").startsWith("/");
+        // With true, flock only tests a lock that something else takes.
+        if (file.isPresent() && !afterCd && !next.is("true", "/bin/true")) {
             flock = Optional.of(new Flock(file.get(), waits));
             Optional<String> inner =
                     before.isEmpty() && tokens.size() == at + 3 ? literal(tokens.get(at + 2)) : Optional.empty();
@@ -179,7 +189,8 @@ final class CronCommand {
     private Optional<String> path(Token word) {
         return literal(word)
                 .filter(path -> !path.isBlank() && !path.startsWith("-"))
-                .map(path -> path.startsWith("/") ? path : directory + "/" + path);
+                .map(path -> path.startsWith("/") ? path : directory + "/" + path)
+                .map(path -> path.replaceAll("/(\\.?/)+", "/"));
     }
 
     /** The value of a word, if the crontab's variables determine it. */

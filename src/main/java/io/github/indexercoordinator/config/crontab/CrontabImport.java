@@ -136,6 +136,10 @@ public final class CrontabImport {
                 "  ",
                 "No limit, as under cron. A limit such as 2h stops a hung run, which would block all later runs.");
         write("timeout", "0s");
+        comment("  ", "A run that takes this long is reported, but not stopped.");
+        write("hungAfter", "12h");
+        comment("  ", "As under cron. With delays such as [30s, 5m], a failed run is repeated.");
+        write("retries", List.of());
         comment("  ", "As under cron. With bash, a line fails if any of its steps fails, not only the last one.");
         write("shell", "sh");
         write("scheduleZone", host.zone().getId());
@@ -151,7 +155,7 @@ public final class CrontabImport {
                     .ifPresent(error -> comment(
                             "  ",
                             "INVALID at " + line.place() + ": " + error
-                                    + ". Debian's cron ignores a crontab with such a line."));
+                                    + ". Check whether cron really runs this crontab."));
             Translation translation = translations.get(line);
             if (translation != null) {
                 translation.notes.forEach(note -> comment("  ", note));

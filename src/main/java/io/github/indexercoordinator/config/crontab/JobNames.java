@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.config.crontab;
 
 import io.github.indexercoordinator.config.command.ShellLine;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -10,12 +9,14 @@ import java.util.regex.Pattern;
 
 /** Gives each line a readable, unique job name. It uses no argument that could be a secret. */
 final class JobNames {
-    private static final Pattern PREPARATION =
-            Pattern.compile("cd|test|\\[+|sleep|export|set|umask|mkdir|echo|printf|source|\\.|if|for|while");
+    private static final Pattern PREPARATION = Pattern.compile(
+            "cd|test|\\[+|sleep|export|set|umask|mkdir|echo|printf|source|command|\\.|if|fi|for|while|done|}");
     private static final Pattern WRAPPER = Pattern.compile(
-            "(?s)\\w+=.*|[-$\\d{][^/]*|then|do|(.*/)?(nice|ionice|timeout|env|exec|nohup|chronic|cronic|bundle|php[\\d.]*|python[\\d.]*|perl|ruby|node|(ba|da)?sh)");
+            "(?s)\\w+=.*|[-\\d{][^/]*|\\$\\{?(PHP|PYTHON|NICE)[^/]*|then|do|KILL|TERM|.*\\.ini"
+                    + "|(\\S*/)?(nice|ionice|timeout|env|exec|nohup|chronic|cronic|bundle|java|npm|php[\\d.]*|python[\\d.]*|perl|ruby|node|(ba|da)?sh)|run");
     private static final Pattern HAS_SUBCOMMANDS =
             Pattern.compile("magento|artisan|console|symfony|manage|rake|rails|drush|wp|occ|yii|n98-magerun2?");
+    private static final Pattern VAGUE = Pattern.compile("cron|run|index|main");
     private static final int MAX_LENGTH = 50;
 
     private final Set<String> taken = new HashSet<>();
@@ -30,23 +31,31 @@ final class JobNames {
         return name;
     }
 
+    /** The commands that do a line's work, each without the wrappers and the interpreter before its program. */
+    static List<List<String>> mainCommands(String line) {
+        return ShellLine.commands(line).stream()
+                .flatMap(words -> ShellLine.in(words).map(JobNames::mainCommands).orElse(List.of(words)).stream())
+                .map(words ->
+                        words.stream().dropWhile(WRAPPER.asMatchPredicate()).toList())
+                .filter(words ->
+                        !words.isEmpty() && !PREPARATION.matcher(words.get(0)).matches())
+                .toList();
+    }
+
     private static String subject(String line) {
-        List<String> words = ShellLine.commands(line).stream()
-                .map(command ->
-                        command.stream().dropWhile(WRAPPER.asMatchPredicate()).toList())
-                .filter(command -> !command.isEmpty())
-                .min(Comparator.comparing(
-                        command -> PREPARATION.matcher(command.get(0)).matches()))
-                .orElse(List.of(""));
-        if (words.get(0).contains(" ") && words.get(0).length() < line.length()) {
-            return subject(words.get(0)); // The line of sh -c.
+        List<String> words = mainCommands(line).stream().findFirst().orElse(List.of(""));
+        String path = words.get(0).split("[\\s(]", 2)[0];
+        String program = baseName(path);
+        if (VAGUE.matcher(program).matches()) {
+            return baseName(path.substring(0, Math.max(0, path.lastIndexOf('/')))) + "_" + program;
         }
-        String program = baseName(words.get(0));
-        return words.size() > 1
-                        && HAS_SUBCOMMANDS.matcher(program).matches()
-                        && words.get(1).matches("[a-z][a-z:_-]*")
-                ? words.get(1)
-                : program;
+        return words.stream()
+                .skip(1)
+                .dropWhile(word -> word.matches("--.*=.*|-[qnvy]+"))
+                .limit(1)
+                .filter(word -> HAS_SUBCOMMANDS.matcher(program).matches() && word.matches("[a-z][a-z:_-]*"))
+                .findFirst()
+                .orElse(program);
     }
 
     /** A file's name without its directory and extension. */

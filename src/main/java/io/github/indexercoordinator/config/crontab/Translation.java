@@ -20,7 +20,7 @@ final class Translation {
             Set.of("MAILTO", "MAILFROM", "CRON_TZ", "RANDOM_DELAY", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING");
 
     private static final Pattern PER_SERVER = Pattern.compile(
-            "run-parts|anacron|logrotate|sessionclean|(debian-)?sa[12]|e2scrub\\w*|certbot|ntpdate|fstrim|checkarray|updatedb|freshclam|tmpreaper|tmpwatch|systemctl|apt(-get)?|reboot");
+            "acme|anacron|logrotate|sessionclean|(debian-)?sa[12]|e2scrub\\w*|certbot|ntpdate|fstrim|checkarray|updatedb|freshclam|tmpreaper|tmpwatch|apt(-get)?|reboot");
     private static final Pattern ENDS_ON_SUNDAY =
             Pattern.compile("(?i)[ ,]((?!0+-|sun-)\\w+-(0+|sun)|0*7-\\w+)\\b\\S*$");
 
@@ -71,10 +71,13 @@ final class Translation {
     private Optional<String> reasonToStay() {
         String line = command.line();
         List<String> words = List.of(line.split("[\\s'\";&|()]+"));
-        List<String> programs = words.stream()
-                .map(word -> word.substring(word.lastIndexOf('/') + 1))
+        List<String> programs = JobNames.mainCommands(line).stream()
+                .map(step -> JobNames.baseName(step.get(0)))
                 .toList();
-        if (entry.times().equals("@reboot") || programs.stream().anyMatch(PER_SERVER.asMatchPredicate())) {
+        boolean perServer = programs.stream().anyMatch(PER_SERVER.asMatchPredicate())
+                || (programs.contains("run-parts") && line.contains(" /etc/"))
+                || (!programs.isEmpty() && Set.of("systemctl", "service").containsAll(programs));
+        if (entry.times().equals("@reboot") || perServer) {
             return Optional.of(
                     "It " + (entry.times().equals("@reboot") ? "runs at boot" : "seems to maintain its own server")
                             + ", so keep it in cron on every server");
@@ -118,6 +121,12 @@ final class Translation {
             kind = Kind.PREFIXED;
             notes.add("STAYS IN CRON. " + reason.get() + ". Replace it with this line on every server:");
             notes.add("  " + (entry.times() + " " + entry.user()).strip() + " " + command.prefixed(name));
+            if (!variables.getOrDefault("PATH", "").matches("(.*:)?/usr/bin/?(:.*)?")) {
+                notes.add("That line needs /usr/bin in the crontab's PATH, where cron expands no variables.");
+            }
+            if (otherUser && !host.homes().containsKey(entry.user())) {
+                notes.add("That user is not in /etc/passwd here. Check that the line has a user column.");
+            }
             keys.put("command", List.of());
             if (times.differencesFromCron().isEmpty()) {
                 keys.put("expectSchedule", entry.times());
@@ -134,7 +143,7 @@ final class Translation {
         if (!times.zone().equals(host.zone())) {
             keys.put("scheduleZone", times.zone().getId());
         }
-        checks().hiddenFailure(words(command.line())).ifPresent(warning -> {
+        checks(List.of(0, 1)).hiddenFailure(words(command.line())).ifPresent(warning -> {
             hidesFailures = true;
             notes.add("HIDES FAILURES: "
                     + (kind == Kind.JOB
@@ -177,14 +186,16 @@ final class Translation {
             notes.add("The job's lock replaces flock. Any other script that locks " + flock.file()
                     + " must now use exec.");
             if (flock.waits()) {
+                notes.add("A run that is due during the previous one waits for it, without a time limit.");
                 keys.put("whenBusy", "queue");
             }
         });
-        checks().of(words(command.line())).forEach(warning -> notes.add("Warning: " + warning + "."));
+        checks(List.of(0)).of(words(command.line())).forEach(warning -> notes.add("Warning: " + warning + "."));
     }
 
-    private static CommandWarnings checks() {
-        return new CommandWarnings(List.of(0), Optional.empty(), word -> word);
+    /** Unless 1 is a success code, a final grep gets its own warning instead of the one about hidden failures. */
+    private static CommandWarnings checks(List<Integer> successCodes) {
+        return new CommandWarnings(successCodes, Optional.empty(), word -> word);
     }
 
     private List<String> words(String line) {

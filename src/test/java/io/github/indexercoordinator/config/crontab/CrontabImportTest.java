@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,10 @@ final class CrontabImportTest {
         cd /srv && bin/feed --store=de >/dev/null 2>&1 ¦ feed        ¦ /srv     ¦ bin/feed --store=de
         cd $APP/a && nice -n 5 php artisan mail:send & ¦ mail_send   ¦ /opt/a   ¦ nice -n 5 php artisan mail:send
         cd $UNKNOWN && $PHP cron.php # nightly         ¦ cron_job    ¦ /var/www ¦ cd $UNKNOWN && $PHP cron.php
+        $APP/send hunter2                              ¦ send        ¦ /var/www ¦ $APP/send hunter2
+        $PROGRAM hunter2                               ¦ program     ¦ /var/www ¦ $PROGRAM hunter2
+        timeout -s KILL 1h php -c a.ini /shop/cron.php ¦ shop_cron   ¦ /var/www ¦ timeout -s KILL 1h php -c a.ini /shop/cron.php
+        drush -y updatedb && systemctl reload nginx    ¦ updatedb    ¦ /var/www ¦ drush -y updatedb && systemctl reload nginx
         cd /srv && dump || alert                       ¦ dump        ¦ /var/www ¦ cd /srv && dump || alert
         flock -n /tmp/a -c 'dump > ${APP}/\\%F 2>&1'   ¦ dump        ¦ /var/www ¦ dump > ${APP}/%F 2>&1
         /usr/bin/Send-Report.sh >>log 2>/dev/null      ¦ send_report ¦ /var/www ¦ /usr/bin/Send-Report.sh >>log 2>/dev/null
@@ -51,6 +56,8 @@ final class CrontabImportTest {
                 .returns(name, IndexerSettings::id)
                 .returns(directory, IndexerSettings::directory)
                 .returns(List.of("/bin/sh", "-c", line), IndexerSettings::command)
+                .returns(List.of(), job -> job.policy().retries())
+                .returns(Optional.of(Duration.ofHours(12)), job -> job.policy().hungAfter())
                 .returns(Duration.ZERO, IndexerSettings::timeout)
                 .returns(OnInterrupt.FAIL, job -> job.policy().onInterrupt())
                 .returns(DEBIAN.zone(), job -> job.schedule().orElseThrow().zone());
@@ -72,6 +79,9 @@ final class CrontabImportTest {
         0 0 */2 * 1 /bin/work                        ¦ 0 0 */2 * 1 indexer-coordinator exec -q --slot work -- /bin/work
         PATH=$PATH:/opt⏎@daily work 'a' > \\%F%input ¦ -- /bin/sh -c 'work '"'"'a'"'"' > \\%F'%input
         @daily flock -s /a work                      ¦ This use of flock
+        @daily cd /a; flock .lock work               ¦ This use of flock
+        @daily flock -n /a true && work              ¦ This use of flock
+        0 0 */2 * 1 work &>/dev/null & # detached    ¦ -c 'work >/dev/null 2>&1'
         @daily work {indexer}                        ¦ would replace {indexer}
         60 * * * * work                              ¦ INVALID at tab:1: the minute "60"
         5/10 * * * * work                            ¦ INVALID
@@ -87,7 +97,8 @@ final class CrontabImportTest {
 
     @Test
     void anotherUsersLineIsPrefixedAndSharesTheGroupOfItsLockFile() throws Exception {
-        String crontab = "15 4 * * * root flock /run/db.lock dump | gzip\n@daily www-data flock /run/db.lock dump";
+        String crontab =
+                "15 4 * * * root flock /run/db.lock dump | gzip\n@daily www-data cd /run && flock -w 60 ./db.lock dump";
 
         String yaml = String.join(
                 "\n", new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ true), DEBIAN).yaml());
@@ -117,7 +128,7 @@ final class CrontabImportTest {
     void anyTextGivesAValidFileWithAtMostOneJob() throws Exception {
         String[] parts =
                 "cd ,flock ,-c ,/a ,a,&& ,&,;,|,',\",\\,%,${,},$(,),#, ,\t,>/dev/null,: ,if ,\u2028  b: {},\u0001,ü,~,null,<<"
-                        .split(",");
+                        .split(",", -1);
         Random random = new Random(1);
         for (int round = 0; round < 300; round++) {
             String text = random.ints(1 + random.nextInt(7), 0, parts.length)
@@ -138,7 +149,8 @@ final class CrontabImportTest {
 
     private Configuration load(String yaml) throws Exception {
         Files.writeString(folder.resolve("cron.yaml"), yaml);
-        Path main = Files.writeString(folder.resolve("c.yaml"), "include: cron.yaml\ndefaults: { shell: bash }");
+        Path main = Files.writeString(
+                folder.resolve("c.yaml"), "include: cron.yaml\ndefaults: { shell: bash, retries: 1m }");
         return new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(main);
     }
 }
