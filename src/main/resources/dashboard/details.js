@@ -85,7 +85,7 @@ export class Details {
       ...(indexer.description ? [["Description", indexer.description]] : []),
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
       ...(indexer.removed ? [["Removed", "The job is no longer in the configuration. It is listed until this run ends."]] : []),
-      ["Command", lock?.command === "" ? "none" : (lock?.command ?? "hidden until you enter the token")],
+      ["Command", lock?.command === "" ? "none" : (lock?.commandLine ?? lock?.command ?? "hidden until you enter the token")],
       ...(indexer.removed ? [] : [["Schedule", scheduleText(indexer)], ["Timeout", indexer.timeoutMs ? length(indexer.timeoutMs) : "none"]]),
       ...extras(indexer),
       ...(isDisabled(indexer) ? [["Triggers", "skipped, because the configuration has enabled: false"]] : []),

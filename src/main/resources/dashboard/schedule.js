@@ -34,7 +34,7 @@ export function nextText({ lock }) {
 }
 
 /** @param {Job} job */
-export function scheduleText({ schedules, expectSchedules, expectEveryMs, after, lock }) {
+export function scheduleText({ schedules = [], expectSchedules = [], expectEveryMs, after, lock }) {
   const scheduled = schedules.length > 0;
   const parts = [
     scheduled && cronText(schedules),

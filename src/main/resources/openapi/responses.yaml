@@ -350,7 +350,8 @@ JobStatus:
     skipped24h: { type: [integer, "null"], format: int64, description: Skipped triggers on all nodes. Requires Redis. }
     backlogCapped: { type: boolean, description: Whether there are more entries than `backlog` counts. }
     removed: { type: boolean, description: Present and true if the job is running but no longer configured. }
-    command: { type: string, description: Quoted as for a shell. Requires the token. Absent for a removed job. }
+    command: { type: string, description: Requires the token. Absent for a removed job. }
+    commandLine: { type: string, description: The same as command but quoted as for a shell. }
 
 Locks:
   type: object

@@ -130,6 +130,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     private boolean quiet;
 
     private final LedgerMemory memory = new LedgerMemory();
+    private Optional<ExecOutput> output = Optional.empty();
 
     ExecCommand(CoordinatorCommand root) {
         super(root);
@@ -151,6 +152,13 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
         if (!StoreConnections.hasSharedStore(configuration)) {
             return runThroughNode(configuration, names);
+        }
+        if (capture && resumed == null && configuration.events().outputTail() > 0) {
+            ExecOutput lines = new ExecOutput(configuration, root.host().environment(), command);
+            configuration.indexers().values().stream()
+                    .filter(job -> indexers.contains(job.id()))
+                    .forEach(lines::hideEnvFilesOf);
+            output = Optional.of(lines);
         }
         if (slot != null && resumed == null) {
             Duration calledAt = calledUptime == null ? uptime : Duration.ofMillis((long) (1000 * calledUptime));
@@ -272,10 +280,6 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     private ExecSession session(
             CommandLoop loop, Configuration configuration, Exec.Order order, Optional<CommandLauncher> launcher) {
         memory.forgetStores();
-        Optional<ExecOutput> output =
-                capture && launcher.isPresent() && configuration.events().outputTail() > 0
-                        ? Optional.of(new ExecOutput(configuration, root.host().environment(), command))
-                        : Optional.empty();
         return new ExecSession(
                 loop,
                 configuration,

@@ -55,7 +55,7 @@ record JobWarnings(Values values, Substitution substitution, String node) {
             notForPrefixedLine(id, Schema.ON_INTERRUPT, OnInterrupt.FAIL, "an interrupted line is never repeated");
             notForPrefixedLine(id, Schema.DIRECTORY_OF_INDEXER, "", "use cd in the line");
             notForPrefixedLine(id, Schema.ENVIRONMENT, Map.of(), "set the variables in the crontab");
-            notForPrefixedLine(id, Schema.ENV_FILE, List.of(), "read the file in the line");
+            notForPrefixedLine(id, Schema.ENV_FILE, List.of(), "put set -a; . FILE; before the prefix");
             notForPrefixedLine(id, Schema.SHELL, Shell.SH, "use bash -eo pipefail -c in the line");
         }
     }

@@ -16,6 +16,7 @@ public final class ErrorLine {
             Pattern.compile("#\\d|at |thrown in |…$|Exception trace:$|\\S+\\(\\) at \\S+$");
     private static final Pattern USAGE = Pattern.compile("(?i)usage:|(?:\\S+: )?(?:try|see) .{1,80} --help"
             + "|[\\w:-]+(?<!:) \\[--?[a-z\\]]|[\\w-]+:[\\w:-]+(?<!:) \\[?<");
+    private static final Pattern PARAMETER = Pattern.compile("^\\S++|(?<!\\S)[-\\[<]\\S*+|\\b[A-Z_]++]");
     private static final Pattern SYMFONY_HEADER = Pattern.compile("In \\S+ line \\d+:");
     private static final Pattern SYMFONY_SYNOPSIS = Pattern.compile("[a-z][\\w:-]*(?<!:)(?:$| [\\[<])");
     private static final String BOX_MARGIN = "  ";
@@ -42,7 +43,10 @@ public final class ErrorLine {
             boolean startsBox = startsSymfonyBox(lines, i);
             if (startsBox) {
                 error = paragraph(lines.subList(i, lines.size()));
-            } else if (USAGE.matcher(line).lookingAt()
+            } else if ((USAGE.matcher(line).lookingAt()
+                            && !ERROR_WORDS
+                                    .matcher(PARAMETER.matcher(line).replaceAll(""))
+                                    .find())
                     || (afterBox && SYMFONY_SYNOPSIS.matcher(line).lookingAt())) {
                 usage = line;
             } else if (ERROR_WORDS.matcher(line).find()) {

@@ -202,15 +202,14 @@ final class GuardedRun implements GuardedProcess {
 
     private void endAfterOutput(Ending ending) {
         OutputCopy copying = copy;
-        int exitCode = ending.exitCode();
         if (copying == null) {
             awaitOutput();
         } else {
             awaitCopy(copying, ending);
-            exitCode = copying.finish(exitCode);
+            copying.finish();
         }
         boolean cut = !outputRead.isDone();
-        ended.tryComplete(new Ending(exitCode, ending.byItself(), ending.killedChildren(), cut));
+        ended.tryComplete(new Ending(ending.exitCode(), ending.byItself(), ending.killedChildren(), cut));
     }
 
     /** The next run may need what this one writes, so it lasts until its output is written, or until it is interrupted. */

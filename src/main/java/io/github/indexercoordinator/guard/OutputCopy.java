@@ -26,8 +26,6 @@ import java.util.function.Consumer;
  * stream has its own thread, so a slow reader delays only the command.
  */
 final class OutputCopy {
-    /** EX_IOERR. It replaces the exit code 0 of a command whose output was lost without its knowledge. */
-    private static final int OUTPUT_LOST = 74;
 
     private static final Path OUTPUT = Path.of("/proc/self/fd/1");
     private static final Path ERRORS = Path.of("/proc/self/fd/2");
@@ -113,11 +111,13 @@ final class OutputCopy {
         return output.isActive() || errors.isActive();
     }
 
-    /** Delivers the remaining lines, and returns the run's exit code. */
-    synchronized int finish(int exitCode) {
+    /** Delivers the remaining lines, and reports a loss of standard output. */
+    synchronized void finish() {
         lastErrors.forEach(lines);
         lastErrors.clear();
-        return exitCode == 0 && (output.lost || output.writing) ? OUTPUT_LOST : exitCode;
+        if (output.writing || output.lost || output.readerGone) {
+            lines.onCopyLost();
+        }
     }
 
     /** Writes everything that is read from it to one of this process's streams. */
@@ -127,7 +127,7 @@ final class OutputCopy {
         private final AtomicBoolean progressed = new AtomicBoolean(true);
         private volatile boolean writing;
         private volatile boolean lost;
-        private boolean readerGone;
+        private volatile boolean readerGone;
         private boolean cutOff;
 
         Tee(InputStream source, FileDescriptor target, Path descriptor) {

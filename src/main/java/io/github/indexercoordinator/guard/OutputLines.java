@@ -28,6 +28,9 @@ public final class OutputLines {
         /** Receives all that was printed since the last line, whenever that grows. */
         default void unfinished(String line) {}
 
+        /** Reports that some of the output was not passed on to this process's own, perhaps unnoticed by the command. */
+        default void onCopyLost() {}
+
         /** How much of an unfinished line can be delivered as a piece without cutting a secret in two. */
         default int maskableLength(String unfinished) {
             return unfinished.length();

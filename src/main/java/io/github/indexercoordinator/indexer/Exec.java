@@ -302,9 +302,11 @@ public final class Exec {
         private Future<Result> exited(Ending ending) {
             workload.exited(ending);
             boolean stopped = leaseLost || !ending.byItself();
-            RunResult own = order.info().kind() == RunKind.EXEC
+            RunResult ofCommand = order.info().kind() == RunKind.EXEC
                     ? RunResult.of(ending.exitCode(), order.target().successCodes())
                     : RunResult.of(ending.exitCode());
+            boolean outputLost = workload.output().filter(ExecOutput::isLost).isPresent();
+            RunResult own = ofCommand.succeeded() && outputLost ? ExecOutput.LOST : ofCommand;
             exit = Optional.of(own).filter(code -> workload.hasResult());
             LastRun ended;
             if (stopped || exit.isEmpty()) {
@@ -312,7 +314,7 @@ public final class Exec {
             } else {
                 ended = own.succeeded()
                         ? endedAs(RunOutcome.SUCCEEDED)
-                        : run.execFailed(ending.exitCode(), wallClock.millis());
+                        : run.execFailed(own.exitCode(), wallClock.millis());
             }
             Future<?> stored = stopped || workload.output().isEmpty()
                     ? Future.succeededFuture()
@@ -321,7 +323,7 @@ public final class Exec {
                 if (!work.isResultStored()) {
                     workload.resultNotStored();
                 }
-                return new Result.Ended(ending.exitCode(), stopped);
+                return new Result.Ended(own.exitCode(), stopped);
             });
         }
 

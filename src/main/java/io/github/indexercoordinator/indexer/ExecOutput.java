@@ -1,11 +1,14 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.EnvFile;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.guard.OutputLines;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -15,9 +18,13 @@ import java.util.stream.Collectors;
 
 /** Collects the last lines of an {@code exec --capture}. Only those are masked, because the output may be a whole dump. Thread-safe. */
 public final class ExecOutput implements OutputLines.Receiver {
+    /** EX_IOERR. It replaces the success of a command whose output was lost. */
+    static final RunResult LOST = RunResult.of(74);
+
     private final OutputTail unmasked = new OutputTail(Limits.OUTPUT_BYTES);
-    private final Redactor redactor;
     private final int eventBytes;
+    private volatile Redactor redactor;
+    private volatile boolean lost;
 
     /** Masks the secrets of the configuration, and those in the caller's variables and command. */
     public ExecOutput(Configuration configuration, Map<String, String> environment, List<String> command) {
@@ -34,6 +41,25 @@ public final class ExecOutput implements OutputLines.Receiver {
     @Override
     public int maskableLength(String unfinished) {
         return redactor.maskableLength(unfinished);
+    }
+
+    /** Also masks the secrets in a job's env files, which the command may read by itself. Blocks for a limited time. */
+    public void hideEnvFilesOf(IndexerSettings job) {
+        try {
+            Redactor known = redactor;
+            redactor = known.with(EnvFile.read(job));
+        } catch (IOException notForThisUser) {
+            // The command needs no env file, and cannot print one that it cannot read.
+        }
+    }
+
+    @Override
+    public void onCopyLost() {
+        lost = true;
+    }
+
+    boolean isLost() {
+        return lost;
     }
 
     /** The masked last lines. */

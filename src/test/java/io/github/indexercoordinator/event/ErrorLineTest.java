@@ -68,6 +68,8 @@ final class ErrorLineTest {
     @ValueSource(
             strings = {
                 "error [-2]",
+                "rsync [-a] failed: permission denied",
+                "Usage: 97% - error: disk quota exceeded",
                 "error: <nil>",
                 "failed <timeout>",
                 "git: 'x' is not a git command. See 'git --help'."

@@ -19,6 +19,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -210,8 +211,20 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         }
     }
 
-    /** Notes that an {@code exec --slot} found the lock stores down. Thread-safe. */
-    public void slotMissed(String job, Instant dueAt) {
-        onContext(() -> poller.slotMissed(job, dueAt));
+    /** Records that a call of {@code exec --slot} found the stores down, unless a run is known to have covered its slot. */
+    public void slotMissed(String job, Instant slotStart) {
+        onContext(() -> {
+            boolean covered = snapshot().stream()
+                    .flatMap(fleet -> fleet.jobs().stream())
+                    .anyMatch(known ->
+                            known.name().equals(job) && known.runs().startedAtMillis() >= slotStart.toEpochMilli());
+            // A run that a different server has started earlier in this minute covers the call too.
+            Instant minute = snapshot()
+                    .map(fleet -> fleet.at().truncatedTo(ChronoUnit.MINUTES))
+                    .orElse(slotStart);
+            if (!covered) {
+                poller.slotMissed(job, minute.isAfter(slotStart) ? minute : slotStart);
+            }
+        });
     }
 }

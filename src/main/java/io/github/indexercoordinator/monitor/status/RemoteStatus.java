@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -87,7 +88,7 @@ public record RemoteStatus(Configuration configuration, Function<String, Future<
 
     private static StatusReport complete(JsonObject json, Optional<StatusReport> own) {
         StatusReport answer = new StatusReport(json);
-        answer.jobs().forEach(job -> job.fields().json().remove("command"));
+        answer.jobs().forEach(job -> job.fields().json().getMap().keySet().removeAll(Set.of("command", "commandLine")));
         String why = own.flatMap(StatusReport::partial).orElse(NO_STORES);
         own.ifPresent(report ->
                 json.put("stores", report.toJson().getValue("stores")).put("problems", problems(answer, report)));

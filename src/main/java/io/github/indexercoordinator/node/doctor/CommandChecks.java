@@ -47,6 +47,9 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
         List<IndexerSettings> jobs = new ArrayList<>();
         List<Finding> findings = new ArrayList<>();
         for (IndexerSettings job : configuration.indexers().values()) {
+            if (!job.policy().enabled()) {
+                continue;
+            }
             if (!job.hasCommand()) {
                 findings.add(Finding.ok(
                         "command", job.id() + " has no command; its crontab line or application supplies the work"));

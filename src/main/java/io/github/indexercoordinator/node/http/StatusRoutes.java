@@ -63,7 +63,9 @@ public final class StatusRoutes implements HttpRoutes {
         JsonObject json = answer.report().toJson();
         for (JsonFields job : new JsonFields(json).objects("indexers")) {
             Optional.ofNullable(answer.configuration().indexers().get(job.text("indexer")))
-                    .ifPresent(settings -> job.json().put("command", shellLine(redactor.command(settings.command()))));
+                    .map(settings -> redactor.command(settings.command()))
+                    .ifPresent(words ->
+                            job.json().put("command", String.join(" ", words)).put("commandLine", shellLine(words)));
         }
         return json;
     }

@@ -289,7 +289,7 @@ public final class DoorVerticle extends VerticleBase {
                 .map(status -> LockJson.write(status).encode());
     }
 
-    void slotMissed(String job, Instant dueAt) {
-        stores.missedSlots().accept(job, dueAt);
+    void slotMissed(String job, Instant slotStart) {
+        stores.missedSlots().accept(job, slotStart);
     }
 }

@@ -243,8 +243,7 @@ final class SocketClient {
         requested.result().onSuccess(result -> {
             if (result instanceof Result.Unanswered unanswered
                     && unanswered.reason().isEmpty()) {
-                // A run that a different server has started earlier in the same minute covers this call.
-                long period = Math.min(60, Long.parseLong(words.get(0)));
+                long period = Long.parseLong(words.get(0));
                 server.slotMissed(job, calledTime.minusSeconds(calledTime.getEpochSecond() % period));
             }
         });

@@ -156,7 +156,8 @@ final class CommandChecksTest {
         program("rwxr-xr-x");
         Path file = Files.writeString(
                 root.resolve("env.yaml"),
-                "jobs: { feed: { command: magento, envFile: .env, directory: %s } }".formatted(root));
+                "jobs: { feed: { command: magento, envFile: .env, directory: %s }, old: { command: /gone, enabled: false } }"
+                        .formatted(root));
         Configuration configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1").load(file);
         CommandChecks checks = new CommandChecks("/usr/bin:/bin", ME);
 

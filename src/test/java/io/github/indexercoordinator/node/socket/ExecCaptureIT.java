@@ -111,6 +111,15 @@ final class ExecCaptureIT {
             Process merged = site.redirected("2>&1", CAPTURE, "for i in $(seq 200); do echo a; echo b >&2; done");
             assertThat(Exit.of(merged).out()).isEqualTo("a\nb\n".repeat(200));
 
+            Process unnoticed = site.command(CAPTURE, "read x; echo backup");
+            unnoticed.getInputStream().close();
+            unnoticed.getOutputStream().close();
+            assertThat(unnoticed.waitFor()).isEqualTo(74);
+
+            Process withSuccessCode =
+                    site.redirected(">/dev/full", "exec -q --capture once -- sh -c", "echo backup; exit 3");
+            assertThat(withSuccessCode.waitFor()).isEqualTo(74);
+
             Exit full = Exit.of(site.redirected(">/dev/full", CAPTURE, "echo backup"));
             assertThat(full.code()).isEqualTo(74);
             assertThat(full.err()).contains("cannot write the command's output");
