@@ -197,7 +197,7 @@ final class StatusReportIT {
     /** Without the values that change between two reads, and the command, which only HTTP has. */
     private static String stable(Object json) {
         return Json.encode(json)
-                .replaceAll(",\"command\":\"[^\"]*\"", "")
+                .replaceAll(",\"command(Line)?\":\"[^\"]*\"", "")
                 .replaceAll("\"(at|seenAt|\\w+Ms|renewedMsAgo)\":(\\d+|\"[^\"]*\")", "$1");
     }
 

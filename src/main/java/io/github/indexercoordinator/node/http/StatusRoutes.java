@@ -70,10 +70,12 @@ public final class StatusRoutes implements HttpRoutes {
         return json;
     }
 
-    /** Quotes the arguments that a shell would split or interpret. */
+    /** Quotes the arguments that a shell would split or interpret. A secret's mask needs no quotes. */
     private static String shellLine(List<String> arguments) {
         return arguments.stream()
-                .map(word -> word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .map(word -> word.replace("***", "_").matches("[\\w./:=,@%+-]+")
+                        ? word
+                        : "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
     }
 }
