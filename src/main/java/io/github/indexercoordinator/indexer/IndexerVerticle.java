@@ -27,6 +27,7 @@ public final class IndexerVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(IndexerVerticle.class);
     private static final String STOP_NOW = "indexer.stop-now";
     private static final String MISSED = "indexer.missed";
+    private static final String EXPIRED = "indexer.lock-expired";
     private static final String CHANGED = "indexer.ledgers-changed";
 
     private final IndexerSettings settings;
@@ -46,9 +47,15 @@ public final class IndexerVerticle extends VerticleBase {
         eventBus.publish(STOP_NOW, "");
     }
 
-    /** Tells the indexers of this JVM that events of other nodes may have been missed. */
-    public static void missedEvents(EventBus eventBus) {
-        eventBus.publish(MISSED, "");
+    /** Reports to the jobs of this JVM that this store has connected, so they may have missed events. */
+    public static void reconnected(EventBus eventBus, String store) {
+        eventBus.publish(MISSED, store, new DeliveryOptions().setLocalOnly(true));
+    }
+
+    /** Reports to the jobs of this JVM that a run is known to be dead, and that its locks have been freed. */
+    public static void lockExpired(EventBus eventBus, String job, String ownerToken) {
+        eventBus.publish(
+                EXPIRED, JsonObject.of("job", job, "owner", ownerToken), new DeliveryOptions().setLocalOnly(true));
     }
 
     /** Has the jobs of this JVM read their ledgers, because an operator has changed some. */
@@ -84,7 +91,11 @@ public final class IndexerVerticle extends VerticleBase {
         bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> triggered(made, message));
         bus.localConsumer(statusAddress(settings.id()), question -> question.reply(made.status()));
         bus.<JsonObject>localConsumer(heardAddress(settings.id()), event -> made.onEvent(event.body()));
-        bus.localConsumer(MISSED, gap -> made.onReconnected());
+        bus.<String>localConsumer(MISSED, store -> made.onReconnected(store.body()));
+        bus.<JsonObject>localConsumer(
+                EXPIRED,
+                run -> made.onLockExpired(
+                        run.body().getString("job"), run.body().getString("owner")));
         bus.localConsumer(CHANGED, notice -> made.onLedgerChanged());
         bus.localConsumer(CHANGED + "." + settings.id(), notice -> made.onLedgerChanged());
         bus.localConsumer(STOP_NOW, now -> made.interrupt());

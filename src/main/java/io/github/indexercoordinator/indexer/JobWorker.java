@@ -69,7 +69,6 @@ public final class JobWorker {
 
     /** A worker has one race at a time. */
     private enum RaceState {
-        NONE_YET,
         IDLE,
         RACING,
         /** A trigger or a poll came too late for the race's last attempt, so another race follows. */
@@ -98,7 +97,7 @@ public final class JobWorker {
 
     private Setup setup;
     private NodePhase phase = NodePhase.RUNNING;
-    private RaceState raceState = RaceState.NONE_YET;
+    private RaceState raceState = RaceState.IDLE;
     /** The run on this node, from its grant until its release. */
     private @Nullable Run run;
     /** Reloaded settings that take effect with the next race. */
@@ -121,7 +120,12 @@ public final class JobWorker {
     /** Starts polling for pending runs. */
     public void start() {
         polls.polled();
-        polls.schedule(PollPolicy::afterStart);
+        memory.reconnects()
+                .started(
+                        resources.stores(),
+                        setup.race().recoveryTime(),
+                        resources.clock().now());
+        polls.schedule(PollPolicy::afterConnecting);
     }
 
     // From trigger to release
@@ -255,6 +259,9 @@ public final class JobWorker {
         }
         boolean leftToOthers = setup.rule().obstacle().isPresent();
         polls.schedule(policy -> leftToOthers ? policy.routine() : policy.afterRefusal(refused));
+        memory.reconnects()
+                .recoveryLeft(setup.race().recoveryTime(), resources.clock().now())
+                .ifPresent(left -> polls.schedule(policy -> policy.afterRecovery(left)));
         if (waitsForStore()) {
             polls.schedule(PollPolicy::whileStoreIsMissing);
         }
@@ -333,6 +340,7 @@ public final class JobWorker {
 
     private void onRunReleased() {
         run = null;
+        memory.reconnects().locksFreed();
         slots.release(id);
         retireIfIdle();
         if (draining()) {
@@ -358,7 +366,8 @@ public final class JobWorker {
             } else if (event instanceof LockWon && !triggers.isEmpty()) {
                 race(); // Another job has taken the turn that these triggers waited for.
             } else if (event instanceof LockWon && (thisJob || hasPendingWork())) {
-                polls.schedule(PollPolicy::afterLockWon);
+                // An event that was buffered during an outage says nothing about the lock's expiry.
+                polls.schedule(message.containsKey("late") ? PollPolicy::routine : PollPolicy::afterLockWon);
             } else if (event instanceof Queued queued && thisJob && (pinned() || isForOtherNodes(queued))) {
                 polls.schedule(PollPolicy::afterTriggerForOthers);
             } else if (event instanceof Released released && isPendingAfter(released)) {
@@ -367,10 +376,19 @@ public final class JobWorker {
         });
     }
 
-    /** Polls soon, unless the node is new and still gives the holders time to restore their locks. */
+    /** Polls soon, because the ledger or the locks have changed without an event. */
     public void onLedgerChanged() {
-        if (raceState != RaceState.NONE_YET) {
-            polls.schedule(PollPolicy::afterOperatorsChange);
+        polls.schedule(PollPolicy::afterOperatorsChange);
+    }
+
+    /** Reports that this node has freed the locks of a run of any job, after proving that the run is dead. */
+    public void onLockExpired(String job, String ownerToken) {
+        if (job.equals(id)) {
+            memory.reconnects().ownerDied(ownerToken);
+            polls.schedule(PollPolicy::afterOwnLockExpired);
+        } else if (!setup.job().groups().isEmpty()) {
+            memory.reconnects().locksFreed();
+            onLedgerChanged();
         }
     }
 
@@ -390,14 +408,15 @@ public final class JobWorker {
     }
 
     /** Reports that a store has connected. Events may have been missed, and the store may have lost locks. */
-    public void onReconnected() {
+    public void onReconnected(String store) {
+        memory.reconnects().connected(store, resources.clock().now());
         if (run != null) {
             run.renewNow();
         }
         if (!triggers.isEmpty() || waitsForStore()) {
             polls.schedule(PollPolicy::afterReconnectWithTriggers);
         } else {
-            polls.schedule(raceState == RaceState.NONE_YET ? PollPolicy::afterStart : PollPolicy::afterReconnect);
+            polls.schedule(PollPolicy::afterConnecting);
         }
     }
 

@@ -41,18 +41,23 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents, b
         }
     }
 
-    /** A new process cannot detect that a store has lost a lock, so it first gives a holder time to restore it. */
-    Poll afterStart() {
-        return Poll.in(recoveryTime, ROUTINE_JITTER_MS);
+    /** The race decides whether holders must first get their recovery time. */
+    Poll afterConnecting() {
+        return Poll.within(Duration.ZERO, ROUTINE_JITTER_MS);
+    }
+
+    /** By then, holders have restored their locks and recorded the runs that ended during an outage. */
+    Poll afterRecovery(Duration left) {
+        return Poll.within(left, ROUTINE_JITTER_MS);
+    }
+
+    /** The interrupted run goes before the jobs that have waited for its groups. */
+    Poll afterOwnLockExpired() {
+        return Poll.in(Duration.ZERO, 0);
     }
 
     Poll afterReload() {
         return Poll.within(recoveryTime, ROUTINE_JITTER_MS);
-    }
-
-    /** Holders first restore their locks and record the runs that ended during the outage. */
-    Poll afterReconnect() {
-        return Poll.in(ttl, ROUTINE_JITTER_MS);
     }
 
     Poll afterReconnectWithTriggers() {

@@ -32,7 +32,7 @@ final class PollTimer {
         this.random = random;
     }
 
-    /** Schedules the poll that the current policy chooses, as in {@code schedule(PollPolicy::afterStart)}. */
+    /** Schedules the poll that the current policy chooses, as in {@code schedule(PollPolicy::routine)}. */
     void schedule(Function<PollPolicy, Poll> choice) {
         PollPolicy current = policy.get();
         Poll poll = choice.apply(current);

@@ -8,7 +8,9 @@ import io.github.indexercoordinator.lock.LedgerReader.Reading;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,13 +104,9 @@ final class Attempt {
             race.recovery().reset();
             return write(answer, reading);
         }
-        if (!renewsOwnLocks(reading) && !stores.mayGrant(writable, race.terms().ttl())) {
-            return basis == Basis.PREDICTION
-                    ? retry()
-                    : queueDuringRecovery(reading, locks, race.recovery().restartPollDelay());
-        }
-        if (race.recovery().waitsForHolder(reading, readAt)) {
-            return queueDuringRecovery(reading, locks, race.recovery().restoreTime());
+        Optional<Duration> wait = waitForHolders(reading, writable);
+        if (wait.isPresent()) {
+            return basis == Basis.PREDICTION ? retry() : queueDuringRecovery(reading, locks, wait.get());
         }
         if (answer.granted() && claim.contradicts(answer.ledger().last())) {
             return basis == Basis.PREDICTION ? retry() : retract(reading);
@@ -133,6 +131,22 @@ final class Attempt {
                             ? Future.succeededFuture(outcome)
                             : locking.undo().map(outcome);
                 });
+    }
+
+    /** When to read again, if a lock that looks free may be in use. The waits run concurrently, and never add up. */
+    private Optional<Duration> waitForHolders(Reading reading, List<LockStore> writable) {
+        List<Duration> waits = new ArrayList<>();
+        if (!renewsOwnLocks(reading) && !stores.mayGrant(writable, race.terms().ttl())) {
+            waits.add(race.recovery().restartPollDelay());
+        }
+        race.recovery().waitForHolder(reading, readAt).ifPresent(waits::add);
+        if (triggers.isEmpty()) {
+            race.memory()
+                    .reconnects()
+                    .delay(race, reading.ledger().last(), writable, readAt)
+                    .ifPresent(waits::add);
+        }
+        return waits.stream().min(Comparator.naturalOrder());
     }
 
     /** The state that a store returned when it rejected this attempt's write. */
@@ -227,6 +241,8 @@ final class Attempt {
         }
         race.memory().learn(answer.ledger());
         race.memory().confirm(answer.ledger().fence(), now);
+        race.memory().reconnects().decided(readAt);
+        race.recovery().reset();
         claim.runStarted();
         return done(new RaceOutcome.Granted(grant, answer));
     }
@@ -237,6 +253,7 @@ final class Attempt {
             return unavailable();
         }
         race.memory().learn(answer.ledger());
+        race.memory().reconnects().decided(readAt);
         if (triggers.isEmpty()) {
             Obstacles obstacles = reading.obstacles();
             boolean held = obstacles.indexerTaken() && !obstacles.unrecorded(reading.ledger());
@@ -278,7 +295,7 @@ final class Attempt {
 
     private Future<Optional<RaceOutcome>> unavailable() {
         Duration retryIn = triggers.isEmpty()
-                ? race.terms().ttl()
+                ? Collections.min(List.of(race.terms().ttl(), race.recovery().restoreTime()))
                 : Duration.ofMillis(MIN_RETRY_MS + race.random().nextInt(MIN_RETRY_MS));
         return done(new RaceOutcome.Unavailable(retryIn));
     }

@@ -29,6 +29,8 @@ final class DataLossRecovery {
     /** When the loss was first observed, by the boot clock. */
     private @Nullable Duration lostSince;
 
+    private Duration lossSeenAt = Duration.ZERO;
+
     DataLossRecovery(LockTerms terms, LockStores stores, LedgerMemory memory) {
         this.terms = terms;
         this.stores = stores;
@@ -40,19 +42,20 @@ final class DataLossRecovery {
         return terms.heartbeat().plus(stores.longestTimeout());
     }
 
-    /** Whether the stores have lost the last run, and its holder has not yet had the time to restore its lock. */
-    boolean waitsForHolder(Reading reading, Duration now) {
+    /** If the stores have lost the last run, the time that its holder still has to restore its lock. */
+    Optional<Duration> waitForHolder(Reading reading, Duration now) {
         boolean intact =
                 stores.remember(reading.copies().values(), reading.ledger().fence());
         if (intact || lostInRestart(reading, now) || (lostSince == null && mayHaveExpired(now))) {
             reset();
-            return false;
+            return Optional.empty();
         }
-        // A wait that ended long ago says nothing about a new loss.
-        if (lostSince == null || now.minus(lostSince).compareTo(restoreTime().multipliedBy(2)) > 0) {
+        // A loss that was last observed long ago says nothing about a new one.
+        if (lostSince == null || now.minus(lossSeenAt).compareTo(restoreTime().multipliedBy(2)) > 0) {
             lostSince = now;
         }
-        return now.minus(lostSince).compareTo(restoreTime()) < 0;
+        lossSeenAt = now;
+        return Optional.of(lostSince.plus(restoreTime()).minus(now)).filter(left -> left.compareTo(Duration.ZERO) > 0);
     }
 
     /** Forgets an observed loss, so that the next one starts a new wait. */

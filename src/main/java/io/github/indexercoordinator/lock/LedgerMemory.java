@@ -27,6 +27,7 @@ public final class LedgerMemory {
     private static final long PREDICTION_LAG_MICROS = 20_000;
 
     private final Map<LockStore, Reply> replies = new HashMap<>();
+    private final Reconnects reconnects = new Reconnects();
     private Ledger ledger = Ledger.NONE;
 
     /** When the last read was sent, by the boot clock; null if it showed that the job is held back. */
@@ -39,6 +40,10 @@ public final class LedgerMemory {
 
     public Ledger ledger() {
         return ledger;
+    }
+
+    public Reconnects reconnects() {
+        return reconnects;
     }
 
     /** Estimates the stores' clock at a time of the boot clock. */

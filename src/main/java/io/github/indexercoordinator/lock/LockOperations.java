@@ -287,6 +287,35 @@ public record LockOperations(LockStores stores) {
         });
     }
 
+    /**
+     * Frees those of these locks that exactly this token holds, as their expiry would: no ledger changes. The caller must
+     * have proof that the owner's work has ended. Never fails.
+     *
+     * @param names the job's own lock, followed by the locks that are held with it
+     * @return whether every store has confirmed that the token holds none of them any more
+     */
+    public Future<Boolean> expire(List<String> names, String ownerToken) {
+        return Future.join(stores.members().stream()
+                        .map(Member::store)
+                        .map(store ->
+                                store.read(names).compose(view -> expire(store, names, ownerToken, view, MAX_ATTEMPTS)))
+                        .toList())
+                .transform(all -> Future.succeededFuture(all.succeeded()));
+    }
+
+    private static Future<Void> expire(LockStore store, List<String> names, String token, View view, int tries) {
+        if (view.applied()
+                || view.locks().stream().noneMatch(lock -> lock.owner().equals(token))) {
+            return Future.succeededFuture();
+        }
+        if (tries == 0) {
+            return Future.failedFuture(store.name() + " has too many concurrent changes");
+        }
+        String ledger = view.ledgerText();
+        return store.write(new Write(names, ledger, ledger, token, "", Duration.ZERO, Optional.empty()))
+                .compose(reply -> expire(store, names, token, reply, tries - 1));
+    }
+
     /** A GET_LOCK ends only with its connection. */
     private static Future<Boolean> isReleased(LockStore store, Revoke request) {
         return store.read(request.names())

@@ -26,7 +26,8 @@ public sealed interface RaceOutcome {
     record Unavailable(Duration retryIn) implements RaceOutcome {}
 
     /**
-     * A store has lost data, and no lock is granted until a live holder has had time to restore its own.
+     * A lock that looks free may be in use, as after a data loss. No lock is granted until its holder has had time to
+     * restore it.
      *
      * @param queued present if triggers took part. They are stored, and run after the wait.
      */

@@ -172,8 +172,8 @@ final class EventRouter implements EventPublisher {
     }
 
     /** Reports to the jobs that a connection was down, so they cannot rely on having received every event. */
-    void reconnected() {
-        IndexerVerticle.missedEvents(vertx.eventBus());
+    void reconnected(String store) {
+        IndexerVerticle.reconnected(vertx.eventBus(), store);
     }
 
     private void forwardToEmbedder(RecentEvents.EncodedEvent event) {

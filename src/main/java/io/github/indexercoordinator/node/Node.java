@@ -231,7 +231,7 @@ final class Node implements StoreHealth.Listener {
             history.losses().ofStore(store).ifPresent(LossReporter::observeUp);
             events.publish(new StoreUp(host.wallClock().instant(), store), false);
             readPastSuccesses();
-            events.reconnected();
+            events.reconnected(store);
         });
     }
 

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Builds the verticles through which a node receives triggers: the event bus, Redis pub/sub and the schedules. */
 final class TriggerSources {
@@ -55,20 +56,22 @@ final class TriggerSources {
         parser = new TriggerParser(jobs);
         rejections = new RejectionPublisher(events, wallClock);
         RedlockDeduplicator duplicates = new RedlockDeduplicator();
-        subscriptions = new StoreAddresses(live.current())
-                .everyRedis("triggers").stream()
-                        .map(server -> subscription(server, events, duplicates))
-                        .toList();
+        List<RedisServer> servers = new StoreAddresses(live.current()).everyRedis("triggers");
+        subscriptions = IntStream.range(0, servers.size())
+                .mapToObj(i ->
+                        subscription(servers.get(i), RedisConnections.storeName(i, servers.size()), events, duplicates))
+                .toList();
     }
 
     /** One connection subscribes to both the triggers and the events. */
-    private RedisTriggerVerticle subscription(RedisServer server, EventRouter events, RedlockDeduplicator duplicates) {
+    private RedisTriggerVerticle subscription(
+            RedisServer server, String store, EventRouter events, RedlockDeduplicator duplicates) {
         Configuration configuration = live.current();
         RedisEvents eventChannels = new RedisEvents(
                 RedisConnections.eventNames(configuration),
                 foreignMessages::accept,
                 events::received,
-                events::reconnected);
+                () -> events.reconnected(store));
         return new RedisTriggerVerticle(
                 server,
                 new SecureRandom(),

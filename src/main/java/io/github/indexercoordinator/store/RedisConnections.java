@@ -62,11 +62,16 @@ public final class RedisConnections {
         List<RedisServer> forWrites = addresses.everyRedis(writeRole);
         List<RedisServer> forReads = addresses.everyRedis(readRole);
         for (int i = 0; i < forWrites.size(); i++) {
-            String name = RedisLockStore.NAME + (forWrites.size() == 1 ? "" : "-" + (i + 1));
+            String name = storeName(i, forWrites.size());
             Optional<RedisServer> separateReads =
                     readRole.equals(writeRole) ? Optional.empty() : Optional.of(forReads.get(i));
             servers.add(connect(name, forWrites.get(i), separateReads));
         }
+    }
+
+    /** The lock store's name for the server at this index of {@link StoreAddresses#everyRedis}. */
+    public static String storeName(int index, int servers) {
+        return RedisLockStore.NAME + (servers == 1 ? "" : "-" + (index + 1));
     }
 
     private Server connect(String name, RedisServer forWrites, Optional<RedisServer> separateReads) {

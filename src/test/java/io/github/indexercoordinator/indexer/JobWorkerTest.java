@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
@@ -113,7 +115,7 @@ final class JobWorkerTest {
         store.running("price", "web1:2:0000000000000000", Duration.ofSeconds(5), Duration.ofSeconds(1));
         indexer.start();
         time.advance(Duration.ofSeconds(5));
-        indexer.onReconnected();
+        indexer.onReconnected("redis");
 
         // A live holder still gets one heartbeat plus the command timeout to restore a lost lock.
         time.advance(Duration.ofSeconds(10));
@@ -141,6 +143,36 @@ final class JobWorkerTest {
                 .put("heldMs", left.toMillis()));
         time.advance(Duration.ofMillis(20));
         assertTrue(hasRun());
+    }
+
+    @Test
+    void aRunThatIsKnownToBeDeadIsRepeatedAtOnceDespiteReconnects() {
+        String dead = "web1:2:0000000000000000";
+        store.running("price", dead, Duration.ofSeconds(5), TTL);
+        indexer.start();
+        indexer.onReconnected("redis");
+        assertThat(new LockOperations(resources().stores())
+                        .expire(List.of("price"), dead)
+                        .result())
+                .isTrue();
+
+        indexer.onLockExpired("price", dead);
+        indexer.onReconnected("redis");
+        time.advance(Duration.ofMillis(10));
+
+        assertThat(hasRun()).isTrue();
+    }
+
+    @Test
+    void aLateEventDoesNotPostponeATakeover() {
+        store.running("price", "web2:2:0000000000000000", Duration.ofSeconds(5), TTL);
+        indexer.start();
+        time.advance(Duration.ofSeconds(55));
+
+        indexer.onEvent(JsonObject.of("event", "lock-won", "indexer", "price", "late", true));
+        time.advance(Duration.ofSeconds(6));
+
+        assertThat(hasRun()).isTrue();
     }
 
     private boolean hasRun() {

@@ -41,7 +41,7 @@ final class PlacementTest {
         fleet.kill("db1");
         fleet.advanceSeconds(300);
         fleet.start(PINNED, "db2");
-        fleet.advanceSeconds(4);
+        fleet.advanceSeconds(11); // A new node gives the holder its recovery time.
 
         assertThat(fleet.runs()).containsExactly("a@db1#1", "a@db2#2");
     }

@@ -100,6 +100,18 @@ public abstract class LockStoreContract {
     }
 
     @Test
+    void anEarlyExpiryFreesOnlyThatTokenAndKeepsTheLedger() {
+        hold(List.of("price"), "", LEDGER, "a", TTL);
+        hold(List.of("stock", "group.catalog"), "", "{}", "b", TTL);
+        LockStores stores = new LockStores(List.of(new LockStores.Member(store(), false, TTL)));
+
+        assertThat(answer(new LockOperations(stores).expire(NAMES, "a"))).isTrue();
+
+        assertThat(owners(look("price", "group.catalog"))).containsExactly("", "b");
+        assertThat(look("price").ledgerText()).isEqualTo(LEDGER);
+    }
+
+    @Test
     void batchHoldsHundredsOfNames() {
         hold(List.of("job199"), "", LEDGER, "a", TTL);
 

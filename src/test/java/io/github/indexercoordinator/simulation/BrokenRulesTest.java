@@ -58,7 +58,7 @@ final class BrokenRulesTest {
                 "a guessed clock settles no trigger ~ lock.Attempt ~ answer.perTrigger().contains(Kind.SETTLED) ~ false ~ redis,queue,calm,instant",
                 "only a recent reply predicts a store's clock ~ lock.LedgerMemory ~ Duration.ofSeconds(1) ~ Duration.ofMinutes(5) ~ redis,queue,calm,instant",
                 "a fence is larger than all before ~ lock.Decision ~ Math.max(last.fence() + 1, need) ~ 0 ~ mysql,queue,jump",
-                "a living holder is given time when all have forgotten ~ lock.DataLossRecovery ~ now.minus(lostSince).compareTo(restoreTime()) < 0 ~ false ~ redis,queue,flush",
+                "a living holder is given time when all have forgotten ~ lock.DataLossRecovery ~ left.compareTo(Duration.ZERO) > 0 ~ false ~ redis,queue,flush",
                 "a restarted Redis grants nothing for one TTL ~ lock.LockStores ~ store.timeSinceDataLoss().compareTo(ttl) >= 0 ~ true ~ redis,queue",
                 "a lease counts from before it was asked for ~ lock.WriteRound ~ sent.plus(terms.lease()) ~ clock.now().plus(terms.lease()) ~ mysql,queue,stall",
                 "a lease is shorter than the lock ~ lock.LockTerms ~ ttl.multipliedBy(99).dividedBy(100).minusMillis(2) ~ ttl.multipliedBy(2) ~ mysql,queue",

@@ -41,6 +41,9 @@ final class Command implements GuardedProcess {
     }
 
     private long length() {
+        if (node.runLength > 0) {
+            return node.runLength;
+        }
         if (node.fleet.instant()) {
             return world.upTo(2 * MS);
         }

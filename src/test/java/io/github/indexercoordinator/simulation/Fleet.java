@@ -9,6 +9,7 @@ import io.github.indexercoordinator.config.Secret;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a schedule is about.
@@ -22,6 +23,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     static final long TTL = 6000 * MS;
     static final long HEARTBEAT = 1500 * MS;
     static final long TIMEOUT = 400 * MS;
+    static final long RECOVERY = HEARTBEAT + TIMEOUT;
     static final long SPAN = 60_000 * MS;
 
     private static final int STORM = 20;
@@ -64,6 +66,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redlock3,queue"),
             of("redlock5,queue,exec,resume"),
             of("redlock3,queue,jump"));
+
+    /** Those with one scripted fault for each seed. */
+    static final List<Fleet> SCRIPTED = Stream.of("redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3")
+            .map(stores -> of(stores + ",takeover"))
+            .toList();
 
     static Fleet of(String name) {
         return new Fleet(
@@ -139,6 +146,16 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether nodes drain and restart instead of crashing. */
     boolean drains() {
         return name.contains("drain");
+    }
+
+    /** Whether {@link Takeovers} replaces the random faults. */
+    boolean timesTakeovers() {
+        return name.contains("takeover");
+    }
+
+    /** Whether a restarted node frees its predecessor's locks. The other fleets cover the ordinary expiry. */
+    boolean expiresEarly() {
+        return queue || timesTakeovers();
     }
 
     /** Whether a majority decides. */

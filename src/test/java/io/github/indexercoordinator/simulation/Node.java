@@ -61,6 +61,9 @@ final class Node {
     boolean dead;
     boolean draining;
 
+    /** The length of its commands; random if 0. */
+    long runLength;
+
     private long freezing;
     private long stalling;
     private final int id;
@@ -71,6 +74,9 @@ final class Node {
     private final Map<Server, Integer> subscriptions = new HashMap<>();
     /** By life and indexer. */
     private final Map<String, LedgerMemory> ofExecs = new HashMap<>();
+
+    /** The first attempts that this node has started and not released. */
+    private final List<Command> unreleased = new ArrayList<>();
 
     private Map<String, JobWorker> indexers = Map.of();
     private int life;
@@ -162,6 +168,27 @@ final class Node {
                     .watch(Schedule.INDEXERS.stream().map(this::settings).toList());
         }
         running().filter(this::survivesRestart).toList().forEach(this::resume);
+        if (fleet.expiresEarly()) {
+            unreleased.forEach(this::expireEarly);
+        }
+        unreleased.clear();
+    }
+
+    /** Frees the locks of a run of the previous life, once its command has exited. */
+    private void expireEarly(Command old) {
+        if (old.works()) {
+            after(100 * MS, () -> expireEarly(old));
+            return;
+        }
+        new LockOperations(stores())
+                .expire(settings(old.indexer).lockNames(), old.token)
+                .onSuccess(everywhere -> {
+                    world.tell("EXPIRED %s early", old.token);
+                    indexers.values().forEach(worker -> worker.onLockExpired(old.indexer, old.token));
+                    if (!everywhere) {
+                        after(1000 * MS, () -> expireEarly(old));
+                    }
+                });
     }
 
     /** Somebody runs a command here under the locks of an indexer. */
@@ -299,6 +326,7 @@ final class Node {
                 checker.excuse(skipped.indexerId());
             } else if (event instanceof CoordinatorEvent.Released released) {
                 checker.policies.released(released);
+                unreleased.removeIf(run -> run.token.equals(released.run().ownerToken()));
             }
         });
         links.stream().filter(Link::publishesEvents).forEach(link -> all.add(new Publisher(json, link)));
@@ -353,6 +381,9 @@ final class Node {
             started.exitCode = fleet.followsUp() && started.indexer.equals("a") && world.chance(0.5) ? 1 : 0;
             checker.policies.started(started, environment.getOrDefault("INDEXER_TRIGGER_ID", ""));
         }
+        if (!started.exec && "1".equals(environment.get("INDEXER_ATTEMPT"))) {
+            unreleased.add(started);
+        }
         if (survivesRestart(started) && world.chance(0.5)) {
             after(world.upTo(2000 * MS), this::restart);
         }
@@ -362,9 +393,14 @@ final class Node {
     // ---- what it hears
 
     void unsubscribed(Server server) {
+        reconnectAt(server, world.now() + world.upTo(800 * MS));
+    }
+
+    /** Loses the connection now, and reconnects as soon as the server is back. */
+    void reconnectAt(Server server, long time) {
         subscribed.remove(server);
         int attempt = subscriptions.merge(server, 1, Integer::sum);
-        after(world.upTo(800 * MS), () -> subscribe(server, attempt));
+        after(time - world.now(), () -> subscribe(server, attempt));
     }
 
     Link link(Server server) {
@@ -387,7 +423,7 @@ final class Node {
             return;
         }
         subscribed.add(server);
-        deliver(server, () -> indexers.values().forEach(JobWorker::onReconnected));
+        deliver(server, () -> indexers.values().forEach(worker -> worker.onReconnected(server.name)));
     }
 
     /** In the order in which it was published, as long as the subscription stands. */

@@ -46,15 +46,24 @@ final class Schedule {
      */
     static void run(long seed, Fleet fleet, Findings findings, boolean told) {
         findings.begin(seed);
-        new Schedule(seed, fleet, findings, told).run();
+        new Schedule(seed, fleet, findings, told).run(findings);
     }
 
     private void published(int server, LockEvent event) {
         nodes.forEach(node -> node.published(servers.get(server), event));
     }
 
-    private void run() {
+    private void run(Findings findings) {
         nodes.forEach(Node::start);
+        checker.sample();
+        if (fleet.timesTakeovers()) {
+            new Takeovers(world, servers, nodes, checker, findings).run();
+        } else {
+            runRandomFaults();
+        }
+    }
+
+    private void runRandomFaults() {
         triggers();
         Faults faults = new Faults(world, fleet, servers, nodes, checker);
         for (int i = world.random.nextInt(fleet.faults() + 1); i > 0; i--) {
@@ -71,7 +80,6 @@ final class Schedule {
         if (world.chance(0.3)) {
             world.at(Fleet.SPAN / 3, () -> servers.forEach(Server::keepSnapshot));
         }
-        checker.sample();
         world.at(Fleet.SPAN, faults::heal);
         world.run(Fleet.SPAN + HEALING);
         checker.end(nodes);

@@ -43,6 +43,7 @@ public final class Simulate {
         }
         if (fleets.isEmpty()) {
             Fleet.ALL.forEach(fleet -> fleets.add(fleet.name()));
+            Fleet.SCRIPTED.forEach(fleet -> fleets.add(fleet.name()));
             Arrays.stream(Topology.values()).map(Topology::fleet).forEach(fleets::add);
         }
         boolean faultless = true;

@@ -59,6 +59,16 @@ final class SimulationTest {
                 () -> "too much is run twice: " + found.lines());
     }
 
+    static List<Fleet> scriptedFleets() {
+        return Fleet.SCRIPTED;
+    }
+
+    @ParameterizedTest
+    @MethodSource("scriptedFleets")
+    void scriptedFaultsHaveThePromisedResult(Fleet fleet) {
+        assertThat(Simulate.found(fleet.name(), 1, SCHEDULES / 10).faults()).isEmpty();
+    }
+
     /** Continues after the seeds of this class and of {@code DueRunsTest}, while the JVM is warm. */
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.bench;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.EventFeed;
+import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import io.vertx.core.json.JsonObject;
@@ -21,12 +22,9 @@ final class BenchNodes {
         return settings(site, "uris: [\"%s\"]".formatted(site.redis().uri()));
     }
 
-    /** The same with three independent servers, of which a majority decides. */
-    static String redlock(Site site) throws Exception {
-        List<String> uris = List.of(
-                site.redis().uri(),
-                site.anotherRedis().uri(),
-                site.anotherRedis().uri());
+    /** The same with Redlock. The servers must be unused, or the nodes would take the empty ones for a data loss. */
+    static String redlock(Site site, List<RedisProcess> servers) throws Exception {
+        List<String> uris = servers.stream().map(RedisProcess::uri).toList();
         // Servers that have just begun have no vote yet.
         TimeUnit.SECONDS.sleep(TTL_SECONDS + 1);
         return settings(

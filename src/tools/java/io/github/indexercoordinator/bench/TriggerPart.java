@@ -3,6 +3,7 @@ package io.github.indexercoordinator.bench;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.EventFeed;
 import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
@@ -27,9 +28,16 @@ final class TriggerPart implements Bench.Part {
     }
 
     private static void compare(Site site, Report report, String who, String... nodes) throws Exception {
-        double one = median(site, report, who, BenchNodes.settings(site), nodes);
+        double one = median(site, site.redis().port(), report, who, BenchNodes.settings(site), nodes);
         site.stopNodes();
-        double majority = median(site, report, who + " with Redlock on three servers", BenchNodes.redlock(site), nodes);
+        List<RedisProcess> fresh = List.of(site.anotherRedis(), site.anotherRedis(), site.anotherRedis());
+        double majority = median(
+                site,
+                fresh.get(0).port(),
+                report,
+                who + " with Redlock on three servers",
+                BenchNodes.redlock(site, fresh),
+                nodes);
         site.stopNodes();
         report.row(
                 "publish → lock-won with Redlock, compared with one Redis, " + who,
@@ -38,10 +46,10 @@ final class TriggerPart implements Bench.Part {
                 majority <= GOAL * one);
     }
 
-    private static double median(Site site, Report report, String what, String settings, String... nodes)
+    private static double median(Site site, int port, Report report, String what, String settings, String... nodes)
             throws Exception {
         site.startNodes(settings, nodes);
-        int port = site.redis().port();
+
         try (RespConnection redis = new RespConnection(port);
                 RespConnection wins = new RespConnection(port);
                 EventFeed events = new EventFeed(new RespConnection(port), event -> {})) {

@@ -276,7 +276,7 @@ final class Node {
         monitor.storesChanged();
         requestRound();
         if (store.isWritableFrom(host.machine)) {
-            workers.values().forEach(JobWorker::onReconnected);
+            workers.values().forEach(worker -> worker.onReconnected(store.name));
         }
     }
 

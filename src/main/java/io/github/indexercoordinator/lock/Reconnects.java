@@ -1,0 +1,110 @@
+package io.github.indexercoordinator.lock;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays the runs that a poll would start just after this node has connected to the stores that it needs. The stores
+ * may have been down, so holders first get one recovery time to restore their locks and to record their results.
+ * Triggers are not delayed. All times are by the boot clock. Used from the job's context.
+ */
+public final class Reconnects {
+    /** A store that keeps reconnecting delays a run by about this many recovery times. */
+    private static final int MAX_WAITS = 3;
+
+    private final Map<String, Duration> connectedAt = new HashMap<>();
+    private Duration startingUntil = Duration.ZERO;
+
+    /** Set from a connection until the next decision. A run that is queued or unblocked after that does not wait. */
+    private @Nullable Duration undecidedSince;
+
+    private @Nullable String deadOwner;
+    private int waits;
+    private Duration waitEnd = Duration.ZERO;
+
+    /** A new process cannot know for how long the stores have been up. */
+    public void started(LockStores stores, Duration recoveryTime, Duration now) {
+        stores.members().forEach(member -> connected(member.name(), now));
+        startingUntil = now.plus(recoveryTime);
+    }
+
+    /** Records a new connection to this store. */
+    public void connected(String store, Duration now) {
+        connectedAt.put(store, now);
+        if (!isStarting(now)) {
+            undecidedSince = now;
+        }
+    }
+
+    /** Records proof that this owner's run is dead, so that it restores and records nothing. */
+    public void ownerDied(String ownerToken) {
+        deadOwner = ownerToken;
+    }
+
+    /** Lets a queued run start at once, because this node knows why its locks are free. */
+    public void locksFreed() {
+        undecidedSince = null;
+    }
+
+    /** A race has reached a decision from a read that was sent at this time. */
+    void decided(Duration readAt) {
+        waits = 0;
+        if (undecidedSince != null && readAt.compareTo(undecidedSince) >= 0) {
+            undecidedSince = null;
+        }
+    }
+
+    /** The time until every store has been connected for one recovery time; empty if that is so already. */
+    public Optional<Duration> recoveryLeft(Duration recoveryTime, Duration now) {
+        return connectedAt.keySet().stream()
+                .flatMap(store -> recoveryLeft(store, recoveryTime, now).stream())
+                .max(Comparator.naturalOrder());
+    }
+
+    Optional<Duration> recoveryLeft(String store, Duration recoveryTime, Duration now) {
+        return Optional.ofNullable(connectedAt.get(store))
+                .map(at -> at.plus(recoveryTime).minus(now))
+                .filter(left -> left.compareTo(Duration.ZERO) > 0);
+    }
+
+    /** When a poll that has found the locks free must read again; empty if it may act on them now. */
+    Optional<Duration> delay(Race.Context race, LastRun last, List<LockStore> responding, Duration now) {
+        Duration recoveryTime = race.recovery().restoreTime();
+        List<LockStore> recovered = responding.stream()
+                .filter(store -> recoveryLeft(store.name(), recoveryTime, now).isEmpty())
+                .toList();
+        boolean enough = race.stores().enough(recovered)
+                && responding.stream().filter(race.terms()::requires).allMatch(recovered::contains);
+        if (enough || !mayHaveHolder(last, race.claim().token(), now)) {
+            return Optional.empty();
+        }
+        if (now.compareTo(waitEnd) >= 0) {
+            waits++;
+            waitEnd = now.plus(recoveryTime);
+        }
+        return responding.stream()
+                .flatMap(store -> recoveryLeft(store.name(), recoveryTime, now).stream())
+                .min(Comparator.naturalOrder())
+                .filter(left -> waits <= MAX_WAITS);
+    }
+
+    private boolean mayHaveHolder(LastRun last, String ownToken, Duration now) {
+        if (last.ownerToken().equals(ownToken) || last.ownerToken().equals(deadOwner)) {
+            return false;
+        }
+        if (last.info().endedAtMillis() > 0) {
+            // After a failover, the store may lack a later grant or a group's lock.
+            return undecidedSince != null && !isStarting(now);
+        }
+        return last.fence() > 0 || undecidedSince != null;
+    }
+
+    private boolean isStarting(Duration now) {
+        return now.compareTo(startingUntil) < 0;
+    }
+}
