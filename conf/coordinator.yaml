@@ -98,6 +98,9 @@ lock:
   minInterval: 10s
   # Time between SIGTERM and SIGKILL when a job is stopped.
   killGrace: 5s
+  # After a crash, the restarted node frees the locks of runs whose processes and SQL statements have ended.
+  # Set it to false for a job whose work continues on another machine.
+  #earlyTakeover: true
 
 triggers:
   # The Redis channel for triggers.
@@ -277,3 +280,4 @@ jobs:
   #  heartbeat: 10s
   #  minInterval: 10s
   #  killGrace: 5s
+  #  earlyTakeover: true

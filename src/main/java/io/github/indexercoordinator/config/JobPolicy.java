@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param enabled false if nodes start no run of the job
  * @param description one line of plain text for operators; may be empty
  * @param envFiles the files with further variables, relative to the job's directory
+ * @param earlyTakeover whether a restarted node may free the locks of a run that died with its previous process
  */
 public record JobPolicy(
         Duration waitForChildren,
@@ -42,7 +43,8 @@ public record JobPolicy(
         List<Schedule> laterExpectedSchedules,
         boolean enabled,
         String description,
-        List<String> envFiles) {
+        List<String> envFiles,
+        boolean earlyTakeover) {
     /** The policy of a job that sets none of these keys. */
     public static final JobPolicy DEFAULT = new JobPolicy(
             Duration.ofSeconds(5),
@@ -135,7 +137,8 @@ public record JobPolicy(
                 List.of(),
                 /* enabled= */ true,
                 "",
-                List.of());
+                List.of(),
+                /* earlyTakeover= */ true);
     }
 
     /** {@return all items of {@code expectSchedule}, of which {@link #expectSchedule} is the first} */

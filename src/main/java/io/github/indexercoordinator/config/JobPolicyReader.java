@@ -33,7 +33,8 @@ record JobPolicyReader(Values values) {
                 values.of(id, Schema.DESCRIPTION)
                         .replaceAll("[\\s\\p{Cc}\\p{Zl}\\p{Zp}]+", " ")
                         .strip(),
-                values.of(id, Schema.ENV_FILE));
+                values.of(id, Schema.ENV_FILE),
+                values.of(id, Schema.EARLY_TAKEOVER, values.get(Schema.LOCK_EARLY_TAKEOVER)));
     }
 
     private static List<Schedule> afterFirst(List<CronExpression> expressions, ZoneId zone) {

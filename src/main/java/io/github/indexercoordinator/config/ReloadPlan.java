@@ -25,6 +25,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
             Schema.LOCK_HEARTBEAT,
             Schema.LOCK_MIN_INTERVAL,
             Schema.LOCK_KILL_GRACE,
+            Schema.LOCK_EARLY_TAKEOVER,
             Schema.MAGENTO_DISCOVER,
             Schema.MAGENTO_INDEX_CRON,
             Schema.MAGENTO_WATCH,

@@ -15,6 +15,7 @@ final class BackgroundStart implements GuardedProcess {
     private final Promise<Ending> ended = Promise.promise();
     private final Promise<Void> aboutToKillChildren = Promise.promise();
 
+    private final Promise<RunProcessIds> processIds = Promise.promise();
     private GuardTerm term;
     private boolean stopped;
     private @Nullable GuardedRun run;
@@ -34,7 +35,12 @@ final class BackgroundStart implements GuardedProcess {
         return admitted;
     }
 
-    void started(GuardedProcess process) {
+    Future<RunProcessIds> processIds() {
+        return processIds.future();
+    }
+
+    void started(GuardedRun process) {
+        processIds.complete(process.processIds());
         process.aboutToKillChildren().onComplete(aboutToKillChildren);
         process.ended().onComplete(ended);
     }

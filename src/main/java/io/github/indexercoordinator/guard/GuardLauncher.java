@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardLauncher implements CommandLauncher {
     private static final String TEXT = "INDEXER_GUARD";
-    private static final String RUN_ID = "INDEXER_RUN_ID";
+    static final String RUN_ID = "INDEXER_RUN_ID";
+    static final String GUARD_NAME = "indexer-guard";
     private static final String SCRIPT = JarText.read("/guard/guard.sh");
 
     /** Many jobs can be due in the same second. Starting all at once would slow each start down to its time limit. */
@@ -246,7 +247,7 @@ public final class GuardLauncher implements CommandLauncher {
     private List<String> arguments(GuardedCommand command, Optional<Path> cgroup, String fifos) {
         List<String> line = new ArrayList<>(tools.guard());
         // The text itself stays out of ps.
-        line.addAll(List.of("eval \"$" + TEXT + "\"", "indexer-guard", command.runId()));
+        line.addAll(List.of("eval \"$" + TEXT + "\"", GUARD_NAME, command.runId()));
         line.add(Long.toString(command.killGrace().toMillis() / 10));
         line.add(cgroup.map(Path::toString).orElse(""));
         line.add(fifos);

@@ -159,6 +159,10 @@ final class GuardedRun implements GuardedProcess {
         return found.future();
     }
 
+    RunProcessIds processIds() {
+        return processes.ids(command.runId());
+    }
+
     @Override
     public Future<Ending> ended() {
         return ended.future();

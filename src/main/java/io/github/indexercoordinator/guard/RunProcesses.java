@@ -3,14 +3,10 @@ package io.github.indexercoordinator.guard;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -29,10 +25,6 @@ final class RunProcesses {
     /** The exit code of what was killed. */
     private static final int KILLED = 128 + 9;
 
-    private static final int STATE = 0;
-    private static final int SESSION = 3;
-    private static final int THREADS = 17;
-
     private static final Logger log = LoggerFactory.getLogger(RunProcesses.class);
 
     private final Path proc;
@@ -44,7 +36,7 @@ final class RunProcesses {
     /** @param mark the variable that each of them carries */
     RunProcesses(Path proc, String mark, Optional<Path> cgroup, BootClock clock) {
         this.proc = proc;
-        this.mark = "\0" + mark + "\0";
+        this.mark = mark;
         this.cgroup = cgroup;
         this.clock = clock;
     }
@@ -125,67 +117,14 @@ final class RunProcesses {
 
     /** Those that live, without zombies. */
     private Set<Long> alive(Set<Long> sessions) throws IOException {
-        List<Long> all = pids();
-        Set<Long> found = inCgroup();
-        all.stream().filter(this::marked).filter(this::lives).forEach(found::add);
-        // Who is led by somebody without the mark is a guest there: that session is not the run's.
-        found.stream()
-                .map(this::session)
-                .filter(id -> id > 0 && (found.contains(id) || !all.contains(id)))
-                .forEach(sessions::add);
-        all.stream()
-                .filter(pid -> sessions.contains(session(pid)))
-                .filter(this::lives)
-                .forEach(found::add);
-        return found;
-    }
-
-    private Set<Long> inCgroup() throws IOException {
-        Set<Long> found = new HashSet<>();
-        if (cgroup.isPresent() && Files.exists(cgroup.get())) {
-            Files.readAllLines(cgroup.get().resolve("cgroup.procs")).forEach(line -> found.add(Long.parseLong(line)));
-        }
-        return found;
-    }
-
-    private List<Long> pids() throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(proc, "[0-9]*")) {
-            List<Long> pids = new ArrayList<>();
-            entries.forEach(entry -> pids.add(Long.parseLong(entry.getFileName().toString())));
-            return pids;
-        }
+        return new ProcessTable(proc).membersOf(mark, cgroup, sessions);
     }
 
     boolean isStopped(long pid) {
-        return stat(pid)[STATE].equals("T");
+        return new ProcessTable(proc).isStopped(pid);
     }
 
-    private boolean marked(long pid) {
-        return ("\0" + read(pid, "environ")).contains(mark);
-    }
-
-    private boolean lives(long pid) {
-        String[] stat = stat(pid);
-        // The leader of a process may be a zombie while its threads live on.
-        return stat.length > THREADS && (!"ZX".contains(stat[STATE]) || Long.parseLong(stat[THREADS]) > 1);
-    }
-
-    private long session(long pid) {
-        String[] stat = stat(pid);
-        return stat.length > SESSION ? Long.parseLong(stat[SESSION]) : 0;
-    }
-
-    /** The fields behind the name, which may hold blanks and brackets of its own. */
-    private String[] stat(long pid) {
-        String text = read(pid, "stat");
-        return text.substring(text.lastIndexOf(')') + 1).strip().split(" ");
-    }
-
-    private String read(long pid, String file) {
-        try {
-            return Files.readString(proc.resolve(Long.toString(pid)).resolve(file), StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            return ""; // gone, or not ours to see
-        }
+    synchronized RunProcessIds ids(String runId) {
+        return new RunProcessIds(runId, cgroup, Set.copyOf(sessions));
     }
 }

@@ -10,9 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,24 +32,37 @@ public record TcpTable(Path proc) {
 
     /** Those that some processes have. */
     Set<TcpConnection> of(Collection<Long> pids) {
+        Set<String> inodes = socketsOf(pids);
+        return inodes.isEmpty() ? Set.of() : Set.copyOf(byInode(inodes).values());
+    }
+
+    /** The inodes of these processes' sockets, of any kind. */
+    Set<String> socketsOf(Collection<Long> pids) {
         Set<String> inodes = new HashSet<>();
         pids.forEach(pid -> addSockets(pid, inodes));
-        return inodes.isEmpty() ? Set.of() : connections(row -> inodes.contains(row[INODE]));
+        return inodes;
     }
 
     /** Those of all processes. */
     public Set<TcpConnection> all() {
-        return connections(row -> true);
+        return established().map(TcpTable::connection).collect(Collectors.toSet());
     }
 
-    private Set<TcpConnection> connections(Predicate<String[]> wanted) {
+    Map<String, TcpConnection> byInode(Set<String> inodes) {
+        return established()
+                .filter(row -> inodes.contains(row[INODE]))
+                .collect(Collectors.toMap(row -> row[INODE], TcpTable::connection, (first, listedTwice) -> first));
+    }
+
+    private Stream<String[]> established() {
         return Stream.of("net/tcp", "net/tcp6")
                 .flatMap(file -> lines(proc.resolve(file)))
                 .map(line -> line.strip().split("\\s+"))
-                .filter(row -> row.length > INODE && row[STATE].equals(ESTABLISHED))
-                .filter(wanted)
-                .map(row -> new TcpConnection(address(row[LOCAL]), address(row[REMOTE])))
-                .collect(Collectors.toSet());
+                .filter(row -> row.length > INODE && row[STATE].equals(ESTABLISHED));
+    }
+
+    private static TcpConnection connection(String[] row) {
+        return new TcpConnection(address(row[LOCAL]), address(row[REMOTE]));
     }
 
     private static Stream<String> lines(Path file) {

@@ -10,9 +10,11 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.NativeText;
+import io.github.indexercoordinator.guard.RunProcessIds;
 import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.Interruptions;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LedgerMemory;
@@ -105,8 +107,12 @@ final class Run implements Lease.Listener {
                 .compose(announced -> begin())
                 .compose(done -> finish())
                 .recover(this::fail)
-                .andThen(
-                        over -> resources.outputs().end(start.id(), run().info().origin()));
+                .andThen(over -> {
+                    if (settings.hasCommand()) {
+                        resources.tracker().ended(start.id());
+                    }
+                    resources.outputs().end(start.id(), run().info().origin());
+                });
     }
 
     /** Stops the commands. The run stays pending. */
@@ -206,8 +212,15 @@ final class Run implements Lease.Listener {
     }
 
     private Future<Void> launch(List<String> words) {
-        return work.launch(term -> resources.launcher().launchInBackground(command(words), term, output))
+        return work.launch(term -> track(resources.launcher().launchInBackground(command(words), term, output)))
                 .compose(this::exited);
+    }
+
+    private GuardedProcess track(GuardedProcess process) {
+        boolean repeat = run().tries() > 1 || Interruptions.of(memory.ledger()) > 0;
+        RunProcessIds.of(process)
+                .onSuccess(ids -> resources.tracker().started(settings, run().ownerToken(), repeat, ids));
+        return process;
     }
 
     private Path directory() throws CommandStartException {

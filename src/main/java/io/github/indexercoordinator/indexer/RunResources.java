@@ -53,6 +53,7 @@ public record RunResources(
         Redactor redactor,
         Optional<DatabaseSessions> database,
         RunPlans plans,
+        RunTracker tracker,
         JobPeers peers) {
     /** Which jobs this node may run. */
     NodeProfile profile() {

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.JobPeers;
 import io.github.indexercoordinator.indexer.RunResources;
+import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.followup.FollowUpVerticle;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.OwnerToken;
@@ -28,6 +29,7 @@ import io.github.indexercoordinator.monitor.notify.PingVerticle;
 import io.github.indexercoordinator.monitor.poll.LiveNodeReader;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.status.NodeStatus;
+import io.github.indexercoordinator.node.takeover.EarlyTakeover;
 import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.store.StoreHealth;
@@ -67,6 +69,7 @@ final class Node implements StoreHealth.Listener {
     final EventRouter events;
     final TriggerSources triggers;
     final NodeReadiness readiness;
+    final Optional<EarlyTakeover> takeover;
 
     private final LiveConfiguration live;
     private final HostResources host;
@@ -95,6 +98,8 @@ final class Node implements StoreHealth.Listener {
         socket = configuration.door().map(settings -> new LocalSocket(live, settings, host, servers));
         history = new NodeHistory(vertx, live, stores, json, host, stateDirectory);
 
+        takeover =
+                stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));
         metrics = new NodeMetrics(host.metrics(), heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
         fleet = new NodeMonitoring(
@@ -181,6 +186,7 @@ final class Node implements StoreHealth.Listener {
                 live.redactor(),
                 stores.sessions(host.clock()),
                 magento.plans(),
+                takeover.map(EarlyTakeover::tracker).orElse(RunTracker.NONE),
                 JobPeers.of(
                         live,
                         new LiveNodeReader(configuration, FleetSources.of(servers.stores()))::read,

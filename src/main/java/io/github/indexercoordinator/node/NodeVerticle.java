@@ -10,6 +10,7 @@ import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
 import io.github.indexercoordinator.node.http.HttpVerticle;
+import io.github.indexercoordinator.node.takeover.EarlyTakeover;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Closeable;
 import io.vertx.core.Deployable;
@@ -185,6 +186,7 @@ public final class NodeVerticle extends VerticleBase {
                     registerInVertx();
                     httpPort = http.port();
                     node.history.start();
+                    node.takeover.ifPresent(EarlyTakeover::start);
                     node.readPastSuccesses();
                     warnAboutTimeZones();
                 })
@@ -290,6 +292,7 @@ public final class NodeVerticle extends VerticleBase {
                 .andThen(idle -> node.readiness.enter(NodePhase.STOPPING))
                 .eventually(() -> undeployAll(sources))
                 .eventually(jobs::stop)
+                .andThen(stopped -> node.takeover.ifPresent(EarlyTakeover::close))
                 .eventually(() -> node.history.close(context))
                 .eventually(() -> undeployAll(reporters))
                 .eventually(() -> withSocket(node, LocalSocket::close))

@@ -42,9 +42,9 @@ class ShippedConfigurationTest {
         assertTrue(document.values().containsKey(Schema.MYSQL_URI.path()));
     }
 
-    /** An active {@code shell: sh} would silence warnings, and the previous release refuses all four job keys. */
+    /** An active {@code shell: sh} would silence warnings, and the previous release refuses the job and lock keys. */
     private static boolean isCommentedOut(Key<?> key) {
-        return key.path().matches("mysql\\..*|defaults\\.(shell|envFile|enabled|description)");
+        return key.path().matches("mysql\\..*|lock\\.earlyTakeover|defaults\\.(shell|envFile|enabled|description)");
     }
 
     @Test

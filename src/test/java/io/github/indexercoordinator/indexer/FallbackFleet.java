@@ -190,6 +190,7 @@ final class FallbackFleet {
                     new Redactor(),
                     Optional.empty(),
                     RunPlans.ONE_COMMAND,
+                    RunTracker.NONE,
                     new JobPeers(
                             none.slots(),
                             none.dependentsOf(),

@@ -284,6 +284,7 @@ final class InternalErrorTest {
                 new Redactor(),
                 Optional.empty(),
                 faulty(RunPlans.class, (run, job) -> faulty(RunPlan.class, RunPlans.ONE_COMMAND.of(run, job))),
+                RunTracker.NONE,
                 peers);
     }
 

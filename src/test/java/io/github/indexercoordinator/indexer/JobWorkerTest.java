@@ -75,6 +75,7 @@ final class JobWorkerTest {
                 new Redactor(),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
+                RunTracker.NONE,
                 JobPeers.none());
     }
 

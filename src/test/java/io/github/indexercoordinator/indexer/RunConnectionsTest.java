@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.TcpConnection;
-import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.testing.FakeSessions;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -36,7 +36,7 @@ final class RunConnectionsTest {
     private final Command command = new Command();
     private final RunConnections connections = new RunConnections(Optional.of(sessions), time);
 
-    private static final class Sessions implements DatabaseSessions {
+    private static final class Sessions extends FakeSessions {
         private InetSocketAddress database = DATABASE;
         private final List<Set<InetSocketAddress>> ended = new ArrayList<>();
 

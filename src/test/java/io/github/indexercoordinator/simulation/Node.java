@@ -25,6 +25,7 @@ import io.github.indexercoordinator.indexer.RunOutputs;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunResources;
 import io.github.indexercoordinator.indexer.RunSlots;
+import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.WorkHost;
 import io.github.indexercoordinator.indexer.followup.FollowUpLoop;
 import io.github.indexercoordinator.lock.LedgerMemory;
@@ -305,6 +306,7 @@ final class Node {
                 new Redactor(),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
+                RunTracker.NONE,
                 peers());
     }
 

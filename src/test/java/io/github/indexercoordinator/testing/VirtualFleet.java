@@ -16,6 +16,7 @@ import io.github.indexercoordinator.indexer.JobWorker;
 import io.github.indexercoordinator.indexer.RunOutputs;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunResources;
+import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.followup.FollowUpLoop;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Ledger;
@@ -277,6 +278,7 @@ public final class VirtualFleet {
                     new Redactor(),
                     Optional.empty(),
                     plans.apply(configuration),
+                    RunTracker.NONE,
                     JobPeers.of(live, () -> Future.succeededFuture(profiles()), VirtualFleet.this::profiles, List::of));
         }
     }

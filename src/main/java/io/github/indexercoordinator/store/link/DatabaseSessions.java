@@ -3,6 +3,7 @@ package io.github.indexercoordinator.store.link;
 import io.vertx.core.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,4 +22,23 @@ public interface DatabaseSessions {
      * @return whether all of them are gone; never fails
      */
     Future<Boolean> kill(Set<InetSocketAddress> clients, Duration deadline);
+
+    /**
+     * One session. A connection that reuses the client's port has a different id.
+     *
+     * @param client its host and port, as the server names them
+     */
+    record Session(long id, String client) {}
+
+    /** The sessions of these local addresses, as far as this node's user may see them. */
+    Future<Set<Session>> identify(Set<InetSocketAddress> clients);
+
+    /** The visible sessions, and whether each is running a statement. Fails if a replica has answered. */
+    Future<Map<Session, Boolean>> list();
+
+    /** Whether the sessions of other users are visible. */
+    Future<Boolean> seesAllUsers();
+
+    /** Asks the server to kill a session. Only {@link #list} shows when it has rolled back. */
+    Future<?> killSession(Session session);
 }

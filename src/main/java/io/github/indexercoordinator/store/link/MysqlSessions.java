@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -11,8 +12,10 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +29,12 @@ public final class MysqlSessions implements DatabaseSessions {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Set<String> MISSING_RIGHTS = Set.of("1227", "1095");
 
-    private static final String SEE =
-            "SELECT ID AS id, HOST AS host, ID = CONNECTION_ID() AS own FROM information_schema.PROCESSLIST";
+    private static final String SEE = """
+        SELECT ID AS id, HOST AS host, ID = CONNECTION_ID() AS own,
+          CONCAT(@@global.read_only) IN ('0', 'OFF') AS writable,
+          COMMAND NOT IN ('Sleep', 'Connect', 'Daemon', 'Binlog Dump', 'Binlog Dump GTID')
+                AND USER <> 'system user' AS busy
+        FROM information_schema.PROCESSLIST""";
 
     /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
     private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
@@ -89,24 +96,60 @@ public final class MysqlSessions implements DatabaseSessions {
     /** Whether there was one. */
     private Future<Boolean> kill(RowSet<Row> sessions, Set<InetSocketAddress> clients) {
         List<Future<?>> killed = new ArrayList<>();
-        ClientHosts hosts = new ClientHosts(clients, ownHost(sessions));
-        for (Row session : sessions) {
-            if (hosts.include(session.getString("host"))) {
-                killed.add(kill(session.getLong("id")));
-            }
-        }
+        sessionsOf(clients, sessions).forEach(session -> killed.add(killSession(session)));
         return Future.join(killed).transform(all -> Future.succeededFuture(!killed.isEmpty()));
     }
 
-    private Future<?> kill(long session) {
-        LOG.debug("killing session {}, whose client is gone", session);
-        // That it is gone is an error too, which the next look shows.
-        return link.query("KILL CONNECTION " + session).onFailure(this::tell);
+    @Override
+    public Future<?> killSession(Session session) {
+        LOG.debug("killing session {}, whose client is gone", session.id());
+        // This also fails if the session has just ended.
+        return link.query("KILL CONNECTION " + session.id()).onFailure(this::tell);
+    }
+
+    @Override
+    public Future<Set<Session>> identify(Set<InetSocketAddress> clients) {
+        return link.query(SEE).map(rows -> sessionsOf(clients, rows));
+    }
+
+    private static Set<Session> sessionsOf(Set<InetSocketAddress> clients, RowSet<Row> rows) {
+        ClientHosts hosts = new ClientHosts(clients, ownHost(rows));
+        return rows.stream()
+                .map(MysqlSessions::session)
+                .filter(session -> hosts.include(session.client()))
+                .collect(Collectors.toSet());
+    }
+
+    private static Session session(Row row) {
+        return new Session(row.getLong("id"), row.getString("host"));
+    }
+
+    @Override
+    public Future<Map<Session, Boolean>> list() {
+        return link.query(SEE)
+                .compose(rows -> rows.stream().noneMatch(row -> row.getInteger("writable") == 1)
+                        ? Future.failedFuture("the process list comes from a read-only server")
+                        : Future.succeededFuture(rows.stream()
+                                .filter(row -> row.getInteger("own") == 0)
+                                .collect(Collectors.toMap(
+                                        MysqlSessions::session,
+                                        row -> row.getInteger("busy") == 1,
+                                        Boolean::logicalOr))));
+    }
+
+    @Override
+    public Future<Boolean> seesAllUsers() {
+        return link.query(REQUIRE_PROCESS)
+                .map(true)
+                .recover(cause -> isRefusal(cause) ? Future.succeededFuture(false) : Future.failedFuture(cause));
+    }
+
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof LinkFailure failure && MISSING_RIGHTS.contains(failure.code());
     }
 
     private void tell(Throwable cause) {
-        boolean refused = cause instanceof LinkFailure failure && MISSING_RIGHTS.contains(failure.code());
-        if (!refused) {
+        if (!isRefusal(cause)) {
             LOG.debug("cannot kill the sessions of a stopped command", cause);
         } else if (missingRightsTold.compareAndSet(false, true)) {
             LOG.atWarn()

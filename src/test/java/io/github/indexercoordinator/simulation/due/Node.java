@@ -16,6 +16,7 @@ import io.github.indexercoordinator.indexer.JobWorker;
 import io.github.indexercoordinator.indexer.RunOutputs;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunResources;
+import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.followup.FollowUpLoop;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
@@ -118,6 +119,7 @@ final class Node {
                 new Redactor(),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
+                RunTracker.NONE,
                 JobPeers.of(
                         live,
                         JobPeers.none().liveNodes(),

@@ -1,0 +1,124 @@
+package io.github.indexercoordinator.guard;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** This host's processes. Each fact is read from {@code /proc} once, so many runs can share one search. Not thread-safe. */
+public final class ProcessTable {
+    private static final int STATE = 0;
+    private static final int SESSION = 3;
+    private static final int THREADS = 17;
+    private static final int START = 19;
+
+    private final Path proc;
+    private final Set<Long> pids = new HashSet<>();
+    private final Map<Long, String[]> stats = new HashMap<>();
+    private final Map<Long, List<String>> marks = new HashMap<>();
+    private final Map<Long, String> arguments = new HashMap<>();
+
+    public ProcessTable(Path proc) {
+        this.proc = proc;
+    }
+
+    /** When a live process started, in ticks since boot. A later process with the same id has a different start. */
+    public Optional<Long> startOf(long pid) {
+        return lives(pid) ? Optional.of(Long.parseLong(stat(pid)[START])) : Optional.empty();
+    }
+
+    /**
+     * The live processes of a run: those with its mark, in its cgroup, or in one of its sessions.
+     *
+     * @param mark a variable, {@code INDEXER_…=VALUE}
+     * @param sessions receives the further sessions that marked processes lead
+     */
+    Set<Long> membersOf(String mark, Optional<Path> cgroup, Set<Long> sessions) throws IOException {
+        Set<Long> all = pids();
+        Set<Long> found = new HashSet<>();
+        if (cgroup.isPresent() && Files.exists(cgroup.get())) {
+            Files.readAllLines(cgroup.get().resolve("cgroup.procs")).forEach(line -> found.add(Long.parseLong(line)));
+        }
+        all.stream()
+                .filter(pid -> marks(pid).contains(mark))
+                .filter(this::lives)
+                .forEach(found::add);
+        // A session whose leader has no mark does not belong to the run.
+        found.stream()
+                .map(this::session)
+                .filter(id -> id > 0 && (found.contains(id) || !all.contains(id)))
+                .forEach(sessions::add);
+        all.stream()
+                .filter(pid -> sessions.contains(session(pid)))
+                .filter(this::lives)
+                .forEach(found::add);
+        return found;
+    }
+
+    /** Whether any process has these consecutive arguments. */
+    boolean hasProcessWith(List<String> words) throws IOException {
+        String wanted = String.join("\0", words);
+        return pids().stream()
+                .anyMatch(pid -> arguments
+                        .computeIfAbsent(pid, key -> read(pid, "cmdline"))
+                        .contains(wanted));
+    }
+
+    boolean isStopped(long pid) {
+        return stat(pid)[STATE].equals("T");
+    }
+
+    private Set<Long> pids() throws IOException {
+        if (pids.isEmpty()) {
+            try (Stream<Path> entries = Files.list(proc)) {
+                pids.addAll(entries.map(entry -> entry.getFileName().toString())
+                        .filter(name -> Character.isDigit(name.charAt(0)))
+                        .map(Long::valueOf)
+                        .toList());
+            }
+        }
+        return pids;
+    }
+
+    private List<String> marks(long pid) {
+        return marks.computeIfAbsent(
+                pid,
+                key -> Stream.of(read(pid, "environ").split("\0"))
+                        .filter(variable -> variable.startsWith("INDEXER_"))
+                        .toList());
+    }
+
+    private boolean lives(long pid) {
+        String[] stat = stat(pid);
+        // A process's main thread can be a zombie while its other threads are running.
+        return stat.length > THREADS && (!"ZX".contains(stat[STATE]) || Long.parseLong(stat[THREADS]) > 1);
+    }
+
+    private long session(long pid) {
+        String[] stat = stat(pid);
+        return stat.length > SESSION ? Long.parseLong(stat[SESSION]) : 0;
+    }
+
+    /** The fields after the name, which may itself contain spaces and parentheses. */
+    private String[] stat(long pid) {
+        return stats.computeIfAbsent(pid, key -> {
+            String text = read(pid, "stat");
+            return text.substring(text.lastIndexOf(')') + 1).strip().split(" ");
+        });
+    }
+
+    private String read(long pid, String file) {
+        try {
+            return Files.readString(proc.resolve(Long.toString(pid)).resolve(file), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return ""; // It has exited, or belongs to another user.
+        }
+    }
+}

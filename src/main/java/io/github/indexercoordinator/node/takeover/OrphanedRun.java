@@ -1,0 +1,214 @@
+package io.github.indexercoordinator.node.takeover;
+
+import io.github.indexercoordinator.guard.ProcessTable;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
+import io.github.indexercoordinator.time.BootClock;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * A run whose node process has exited. Each call of {@link #advance} goes as far as the evidence allows: its processes
+ * have exited, then its SQL statements have ended, and then its locks are freed. Calls must not overlap.
+ */
+final class OrphanedRun {
+    static final String TURNED_OFF = "earlyTakeover is false";
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanedRun.class);
+    private static final Duration SILENT_WAIT = Duration.ofSeconds(3);
+    private static final int EMPTY_SEARCHES = 3;
+    /** A session also appears idle between two statements that its client had sent together. */
+    private static final int IDLE_SIGHTINGS = 2;
+
+    private final RunRecord run;
+    private final Services node;
+    private final Duration foundAt;
+
+    private int emptySearches;
+    /** The sessions that existed when the processes had exited, and how often each must still be seen idle. */
+    private @Nullable Map<Session, Integer> suspects;
+
+    private boolean statementsEnded;
+    private boolean freed;
+    private String waitsFor = "its processes to exit";
+    private boolean waitLogged;
+    private boolean finished;
+
+    /**
+     * What the restarted node provides.
+     *
+     * @param allowsEarlyTakeover whether a job's current settings do
+     * @param usesNodesAccount whether a job logs in to MySQL as the node does, which makes its sessions visible
+     * @param onFreed wakes the nodes
+     */
+    record Services(
+            LockOperations locks,
+            Optional<DatabaseSessions> database,
+            BootClock clock,
+            Predicate<String> allowsEarlyTakeover,
+            Predicate<String> usesNodesAccount,
+            Consumer<RunRecord> onFreed) {}
+
+    OrphanedRun(RunRecord run, Services node) {
+        this.run = run;
+        this.node = node;
+        foundAt = node.clock().now();
+    }
+
+    String runId() {
+        return run.processes().runId();
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+
+    /** Takes the next step. After a failure, call it again. */
+    Future<?> advance(ProcessTable processes) {
+        Duration waited = node.clock().now().minus(foundAt);
+        if (!waitLogged && !freed && waited.compareTo(SILENT_WAIT) > 0) {
+            waitLogged = true;
+            log().log("the early takeover of a run is waiting for {}", waitsFor);
+        }
+        if (waited.compareTo(run.ttl()) > 0) {
+            return freed ? finish() : leaveToExpire("timed out waiting for " + waitsFor);
+        }
+        if (emptySearches < EMPTY_SEARCHES) {
+            emptySearches = isAbsentFrom(processes) ? emptySearches + 1 : 0;
+            return Future.succeededFuture();
+        }
+        if (node.database().isPresent() && !statementsEnded) {
+            DatabaseSessions database = node.database().get();
+            waitsFor = "MySQL's process list";
+            return database.list().compose(sessions -> endStatements(database, sessions));
+        }
+        waitsFor = "the lock stores";
+        return obstacle().isEmpty() ? free() : leaveToExpire(obstacle());
+    }
+
+    private boolean isAbsentFrom(ProcessTable processes) {
+        try {
+            return run.processes().areAbsentFrom(processes);
+        } catch (IOException e) {
+            LOG.debug("cannot search for the processes of run {}", runId(), e);
+            return false;
+        }
+    }
+
+    private String obstacle() {
+        return node.allowsEarlyTakeover().test(run.job()) ? run.obstacle() : TURNED_OFF;
+    }
+
+    /**
+     * Kills the recorded sessions, even if the locks stay. The run may have had others, between two samples or through a
+     * proxy, so every statement that was running on the server must end too.
+     */
+    private Future<?> endStatements(DatabaseSessions database, Map<Session, Boolean> busy) {
+        Set<Session> remaining = narrowSuspects(busy);
+        waitsFor = "the statements of the MySQL sessions "
+                + remaining.stream().map(Session::id).sorted().toList();
+        List<Session> own = run.sessions().stream().filter(busy::containsKey).toList();
+        if (!own.isEmpty()) {
+            return Future.join(
+                    own.stream().<Future<?>>map(database::killSession).toList());
+        }
+        if (!obstacle().isEmpty()) {
+            return leaveToExpire(obstacle());
+        }
+        if (!remaining.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return database.seesAllUsers().compose(complete -> {
+            statementsEnded = complete || node.usesNodesAccount().test(run.job());
+            return statementsEnded
+                    ? free()
+                    : leaveToExpire("the MySQL user needs the PROCESS privilege to check for its statements");
+        });
+    }
+
+    /** The list's TIME column is no evidence, because it restarts with each statement of a batch or procedure. */
+    private Set<Session> narrowSuspects(Map<Session, Boolean> busy) {
+        if (suspects == null) {
+            suspects = busy.keySet().stream()
+                    .collect(Collectors.toMap(session -> session, session -> IDLE_SIGHTINGS, Math::max, HashMap::new));
+        }
+        suspects.keySet().retainAll(busy.keySet());
+        suspects.replaceAll((session, needed) -> busy.getOrDefault(session, true) ? needed : needed - 1);
+        suspects.values().removeIf(needed -> needed == 0);
+        return suspects.keySet();
+    }
+
+    private Future<Void> free() {
+        Duration readAt = node.clock().now();
+        return node.locks().status(run.job()).compose(status -> {
+            List<Holder> held = locksIn(status);
+            if (held.isEmpty()) {
+                return status.storeErrors().isEmpty() ? finish() : Future.succeededFuture();
+            }
+            if (held.stream().anyMatch(holder -> wasRenewedAfterRecord(holder, readAt))) {
+                return leaveToExpire("its file in the state directory is outdated");
+            }
+            return node.locks()
+                    .expire(run.locks(), run.ownerToken())
+                    .compose(sent -> node.locks().status(run.job()))
+                    .compose(after -> report(held, after));
+        });
+    }
+
+    private List<Holder> locksIn(LockStatus status) {
+        return status.holders().values().stream()
+                .flatMap(Optional::stream)
+                .filter(holder -> holder.ownerToken().equals(run.ownerToken()))
+                .toList();
+    }
+
+    private Future<Void> report(List<Holder> before, LockStatus after) {
+        Set<String> unconfirmed = new HashSet<>(after.storeErrors().keySet());
+        locksIn(after).forEach(holder -> unconfirmed.add(holder.store()));
+        if (before.stream().anyMatch(holder -> !unconfirmed.contains(holder.store()))) {
+            if (!freed) {
+                log().log("freed the locks of a run that died with this node's previous process");
+            }
+            freed = true;
+            node.onFreed().accept(run);
+        }
+        return unconfirmed.isEmpty() ? finish() : Future.succeededFuture();
+    }
+
+    private boolean wasRenewedAfterRecord(Holder holder, Duration readAt) {
+        return holder.remainingTtl()
+                .map(left -> readAt.plus(left).minus(run.ttl()).compareTo(run.currentUntil()) > 0)
+                .orElse(true);
+    }
+
+    private Future<Void> leaveToExpire(String reason) {
+        log().log("no early takeover for a run of this node's previous process: {}", reason);
+        return finish();
+    }
+
+    private Future<Void> finish() {
+        finished = true;
+        return Future.succeededFuture();
+    }
+
+    private LoggingEventBuilder log() {
+        return LOG.atInfo().addKeyValue("indexer", run.job()).addKeyValue("run", runId());
+    }
+}
