@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 record Checker(List<RunSeen> runs, List<String> log) {
     private static final long MINUTE = 60_000_000;
+    private static final String FREED_EARLY = "freed the locks of a run that died with this node's previous process";
     private static final Pattern REFUSED = skipped("unavailable|draining|given-up|not-eligible");
     private static final Pattern HELD = skipped("held");
 
@@ -143,8 +144,14 @@ record Checker(List<RunSeen> runs, List<String> log) {
                 .map(job -> job.id() + " " + runsOf(job).count())
                 .collect(Collectors.joining(", "));
         long interrupted = runs.stream().filter(run -> !run.completed()).count();
-        return "runs: %d (%s); interrupted: %d; triggers refused: %d"
-                .formatted(runs.size(), perJob, interrupted, triggerIds(REFUSED).size());
+        long freed = log.stream().filter(line -> line.contains(FREED_EARLY)).count();
+        return "runs: %d (%s); interrupted: %d; freed early by a restarted node: %d; triggers refused: %d"
+                .formatted(
+                        runs.size(),
+                        perJob,
+                        interrupted,
+                        freed,
+                        triggerIds(REFUSED).size());
     }
 
     private Stream<RunSeen> runsOf(Job job) {

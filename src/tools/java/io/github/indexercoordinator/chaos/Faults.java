@@ -8,6 +8,7 @@ import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Signal;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,6 +34,11 @@ final class Faults {
     /** With a fallback, how long one store's turn lasts. */
     private static final long TURN_MICROS = 20_000_000;
 
+    private static final long MICROS_BETWEEN_RESTARTS = 20_000_000;
+
+    /** Every run lasts longer than this. */
+    private static final long NEW_RUN_MICROS = 300_000;
+
     private final Rig rig;
     private final Random random;
     private final List<Kind> kinds;
@@ -41,6 +47,7 @@ final class Faults {
     private final Map<String, Integer> counts = new TreeMap<>();
     private final List<Fault> repaired = new ArrayList<>();
     private long next = System.nanoTime();
+    private long nextRestart;
     private boolean mysqlsTurn;
     private long turnEnds = Long.MAX_VALUE;
 
@@ -151,7 +158,11 @@ final class Faults {
 
     void maybe() throws Exception {
         heal(System.nanoTime());
-        if (System.nanoTime() < next) {
+        if (now() >= nextRestart) {
+            restartBusyNode();
+        }
+        // The restart comes first, so that even a short test has one.
+        if (counts.isEmpty() || System.nanoTime() < next) {
             return;
         }
         next = System.nanoTime() + random.nextInt(2 * MILLIS_BETWEEN) * 1_000_000L;
@@ -161,6 +172,19 @@ final class Faults {
         long length = (shortest + random.nextInt(LONGEST_MILLIS)) * 1_000_000L;
         if (hasTurn(FaultLog.storeOf(target)) && broken.add(target)) {
             strike(kind, target, length);
+        }
+    }
+
+    /** Kills a node that has just started a run, if there is one, and restarts it before its locks expire. */
+    private void restartBusyNode() throws IOException {
+        for (RunSeen run : rig.runs()) {
+            if (now() - run.start() < NEW_RUN_MICROS && broken.add(run.node())) {
+                Kind restart = new Kind(
+                        "node killed during a run and restarted at once", run::node, name -> once(killNode(name)));
+                strike(restart, run.node(), rig.stores().ttl().toNanos());
+                nextRestart = now() + MICROS_BETWEEN_RESTARTS;
+                return;
+            }
         }
     }
 

@@ -226,6 +226,11 @@ final class Rig implements AutoCloseable {
 
     /** A checker for everything that has been recorded so far. */
     Checker checker() throws IOException {
+        return new Checker(runs(), logged().stream().sorted().toList());
+    }
+
+    /** The runs so far, in order of their starts. */
+    List<RunSeen> runs() throws IOException {
         List<RunSeen> runs = new ArrayList<>();
         for (Job job : Job.ALL) {
             Path file = folder.resolve("work." + job.id());
@@ -236,7 +241,7 @@ final class Rig implements AutoCloseable {
             }
         }
         runs.sort(Comparator.comparingLong(RunSeen::start));
-        return new Checker(runs, logged().stream().sorted().toList());
+        return runs;
     }
 
     /** The job and group locks in every store, and the job processes, that exist now. */
