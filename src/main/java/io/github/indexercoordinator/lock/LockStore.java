@@ -15,7 +15,8 @@ import java.util.Optional;
  * together with it.
  *
  * <p>The ledger and the locks are read and written atomically. MySQL also takes a {@code GET_LOCK} for each lock, to
- * exclude external programs that use it. That is a separate step, and a write is undone if it fails.
+ * exclude external programs that use it. That is a separate step, and a write is undone if it fails. A renewal that is
+ * refused for this reason keeps its locks, because its run has yet to stop.
  *
  * <p>A failed future means that the store is down: <b>a failed write may have been applied, or may still be applied
  * later</b>. Methods may be called from any thread, and their futures complete on the caller's context. {@code

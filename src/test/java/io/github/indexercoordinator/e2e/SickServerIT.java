@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.e2e.InstalledFleet.Call;
+import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.Program;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -35,26 +36,18 @@ final class SickServerIT extends InstalledFleetSite {
     }
 
     @Test
-    void aCrashIsReportedOnceWithItsJobsAndACleanStopIsNot() throws Exception {
-        fleet.define("import", "");
+    void anExternalGetLockThatIsTakenDuringARunStopsIt() throws Exception {
         fleet.define("feed", "");
-        fleet.start(Setup.REDIS, 1);
-        fleet.node(1).process().signal("TERM");
-        assertThat(fleet.node(1).process().exitCode()).isZero();
-        fleet.restart(1);
-        fleet.run("feed", "finished");
-        assertThat(fleet.problems()).isEmpty();
-        fleet.startLongRun("import", "interrupted");
+        fleet.start(Setup.BOTH, 1);
+        fleet.startLongRun("feed", "stopped");
+        MysqlProbe program = fleet.stores.mysql();
+        String lock = "CONCAT(DATABASE(), '|indexer_lock:feed')";
+        String session = program.tell("SELECT IS_USED_LOCK(" + lock + ")");
 
-        fleet.node(1).process().close();
-        fleet.finishRun("import");
-        fleet.restart(1);
-        fleet.awaitNotifications(1, "opened node-crashed web1");
-        fleet.awaitDone("import", "interrupted");
+        program.tell("KILL " + session + "; DO GET_LOCK(" + lock + ", 10)");
 
-        assertThat(fleet.notifications("opened node-crashed"))
-                .containsExactly(
-                        "opened node-crashed web1: web1 has restarted after a crash, which interrupted import");
+        pollSlowly("the overlap is reported", () -> fleet.problems().contains("overlap feed"));
+        assertThat(fleet.node(1).printed()).containsPattern("lock-lost.*taken");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.store.mysql;
 
 import io.github.indexercoordinator.config.Digest;
+import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.store.link.MysqlSession;
 import io.github.indexercoordinator.store.link.MysqlSession.Statement;
@@ -8,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import io.vertx.sqlclient.Tuple;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -37,6 +40,8 @@ final class GetLocks {
     /** Shown as the owner of an external GET_LOCK, about which nothing else is known. */
     static final String OWNER = "(GET_LOCK of another session)";
 
+    static final LockStore.Lock EXTERNAL = new LockStore.Lock(OWNER, Optional.empty());
+
     private static final Logger LOG = LoggerFactory.getLogger(GetLocks.class);
 
     /** GET_LOCK is counted, so a session must not take it twice. */
@@ -53,6 +58,10 @@ final class GetLocks {
     private final Map<String, String> admitted = new HashMap<>();
 
     private final Set<String> heldBySession = new HashSet<>();
+
+    /** By lock, the {@link System#nanoTime} until which an unmarked holder may be a leftover session of version 0.1. */
+    private final Map<String, Long> excusedUntil = new HashMap<>();
+
     private volatile boolean enabled;
     private boolean warned;
 
@@ -156,6 +165,27 @@ final class GetLocks {
                 return external;
             });
         });
+    }
+
+    /** The locks for which this lease was admitted, but which this session does not hold. */
+    List<String> unprotected(Write write) {
+        return missing(write).stream()
+                .filter(name -> enabled && write.ownerToken().equals(admitted.get(name)))
+                .toList();
+    }
+
+    /** Ignores the holders of these locks for one TTL, within which the server closes a node's leftover session. */
+    void excuseHolders(List<String> locks, Duration ttl) {
+        locks.forEach(name -> excusedUntil.put(name, System.nanoTime() + ttl.toNanos()));
+    }
+
+    /** The locks that an external program has taken since this lease was admitted. Empty if the check fails. */
+    Future<Set<String>> takenDuringLease(MysqlSession session, Write write) {
+        excusedUntil.values().removeIf(until -> System.nanoTime() - until > 0);
+        List<String> suspects = unprotected(write).stream()
+                .filter(name -> !excusedUntil.containsKey(name))
+                .toList();
+        return externalHolders(session, suspects).otherwise(Set.of());
     }
 
     private List<String> missing(Write write) {

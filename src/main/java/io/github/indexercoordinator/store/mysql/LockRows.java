@@ -70,10 +70,7 @@ final class LockRows {
         List<Lock> shown = new ArrayList<>();
         for (String name : some) {
             Lock lock = lock(name);
-            shown.add(
-                    lock.equals(Lock.FREE) && external.contains(name)
-                            ? new Lock(GetLocks.OWNER, Optional.empty())
-                            : lock);
+            shown.add(lock.equals(Lock.FREE) && external.contains(name) ? GetLocks.EXTERNAL : lock);
         }
         Row first = rows.get(some.get(0));
         return new View(applied, clock, first == null ? "" : text(first, "ledger"), shown);

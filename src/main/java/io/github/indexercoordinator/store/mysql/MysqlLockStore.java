@@ -13,7 +13,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +33,10 @@ public final class MysqlLockStore implements LockStore {
 
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
+    /** A closing session frees its locks one by one, so a node's session can look external for a moment. */
+    private static final Duration RECHECK_DELAY = Duration.ofMillis(250);
+
+    private final Vertx vertx;
     private final MysqlLink writes;
     private final MysqlLink reads;
     private final MysqlNames names;
@@ -46,6 +49,7 @@ public final class MysqlLockStore implements LockStore {
     /** @param listener is notified when the store goes down or comes up */
     public MysqlLockStore(
             Vertx vertx, MysqlAddress address, MysqlNames names, RandomGenerator random, LinkListener listener) {
+        this.vertx = vertx;
         this.names = names;
         statements = new Statements(names.table());
         getLocks = new GetLocks(names, address.idleSeconds());
@@ -124,15 +128,25 @@ public final class MysqlLockStore implements LockStore {
 
     @Override
     public Future<View> write(Write write) {
+        return writeOnce(write)
+                .compose(view -> view.locks().contains(GetLocks.EXTERNAL)
+                        ? vertx.timer(RECHECK_DELAY.toMillis()).compose(waited -> writeOnce(write))
+                        : Future.succeededFuture(view));
+    }
+
+    private Future<View> writeOnce(Write write) {
         return writeUntil(write, System.nanoTime() + writes.address().timeout().toNanos())
                 .onFailure(writes::verify);
+    }
+
+    private static boolean isRenewal(Write write) {
+        return write.acquires() && write.newLedger().equals(write.expectedLedger());
     }
 
     private Future<View> writeUntil(Write write, long deadline) {
         Function<MysqlSession, Future<View>> operation =
                 session -> session.requireWritable().compose(writable -> apply(session, write));
-        boolean renewal = write.acquires() && write.newLedger().equals(write.expectedLedger());
-        return (renewal ? writes.useUrgently(operation) : writes.use(operation))
+        return (isRenewal(write) ? writes.useUrgently(operation) : writes.use(operation))
                 .recover(cause -> cause instanceof LinkFailure failure
                                 && CONTENTION.contains(failure.code())
                                 && System.nanoTime() < deadline
@@ -141,15 +155,15 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<View> apply(MysqlSession session, Write write) {
-        Future<Void> unlocked = write.acquires() ? Future.succeededFuture() : getLocks.release(session, write);
-        return unlocked.compose(ready -> repairEncoding(session, write))
+        Future<?> prepared = write.acquires() ? excuseOlderNodes(session, write) : getLocks.release(session, write);
+        return prepared.compose(ready -> repairEncoding(session, write))
                 .compose(ready -> session.run(statements.write(write, rowNames(write.names()))))
                 .compose(result -> {
                     boolean applied = result.rowCount() > 0;
                     if (applied && write.acquires()) {
                         return getLocks.acquire(session, write)
                                 .compose(external -> external.isEmpty()
-                                        ? Future.succeededFuture(held(write))
+                                        ? confirm(session, write)
                                         : withdraw(session, write, external));
                     }
                     return read(session, write.names())
@@ -172,14 +186,41 @@ public final class MysqlLockStore implements LockStore {
                         : Future.succeededFuture());
     }
 
-    /** The result of a successful hold is known without reading it back, which saves a round trip. */
-    private View held(Write write) {
-        Lock lock = new Lock(write.ownerToken(), Optional.of(write.ttl()));
-        return new View(
-                true,
-                clockOffset + monotonicMicros(),
-                write.newLedger(),
-                Collections.nCopies(write.names().size(), lock));
+    /**
+     * Version 0.1 marks no session, but takes a GET_LOCK only while it has the row. An unmarked holder can therefore be
+     * such a node only if the row has had another owner during this lease.
+     */
+    private Future<?> excuseOlderNodes(MysqlSession session, Write write) {
+        List<String> locks = getLocks.unprotected(write);
+        if (locks.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return session.run(statements.lastOwnedBy(write.ownerToken(), rowNames(locks)))
+                .transform(own -> {
+                    if (own.failed() || own.result().size() < locks.size()) {
+                        getLocks.excuseHolders(locks, write.ttl());
+                    }
+                    return Future.succeededFuture();
+                });
+    }
+
+    /**
+     * Refuses a renewal if an external program has taken a GET_LOCK during the lease. The rows stay held, because they
+     * must exclude other nodes until the run has stopped. A write that has changed the ledger cannot be refused.
+     */
+    private Future<View> confirm(MysqlSession session, Write write) {
+        return isRenewal(write)
+                ? getLocks.takenDuringLease(session, write).map(external -> held(write, external))
+                : Future.succeededFuture(held(write, Set.of()));
+    }
+
+    /** The result of a hold is known without reading it back, which saves a round trip. */
+    private View held(Write write, Set<String> external) {
+        Lock own = new Lock(write.ownerToken(), Optional.of(write.ttl()));
+        List<Lock> locks = write.names().stream()
+                .map(name -> external.contains(name) ? GetLocks.EXTERNAL : own)
+                .toList();
+        return new View(external.isEmpty(), clockOffset + monotonicMicros(), write.newLedger(), locks);
     }
 
     /** Undoes a write, because an external program has taken one of its GET_LOCKs since the last read. */

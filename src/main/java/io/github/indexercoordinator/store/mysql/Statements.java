@@ -73,6 +73,14 @@ final class Statements {
                 Tuple.of(stored.toString(), row, HexFormat.of().formatHex(stored.getBytes())));
     }
 
+    /** Selects those of the rows that still have this owner, even if they have expired. */
+    Statement lastOwnedBy(String token, List<String> rows) {
+        List<Object> values = new ArrayList<>(rows);
+        values.add(token);
+        String select = "SELECT name FROM " + table + " WHERE name IN ({names}) AND owner = ?";
+        return new Statement(forSo(select, rows), Tuple.wrap(values));
+    }
+
     Statement identity() {
         return new Statement(identity, Tuple.of(name));
     }

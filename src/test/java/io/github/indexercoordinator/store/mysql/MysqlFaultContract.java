@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.store.StoreHealth;
@@ -35,8 +36,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -314,6 +317,81 @@ abstract class MysqlFaultContract {
             answer(other.write(hold("b")));
             assertThat(admin.tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("0");
         }
+    }
+
+    @Test
+    void getLockThatIsTakenDuringALeaseRefusesItsRenewalButLeavesItsRow() throws Exception {
+        MysqlLockStore store = open(uri());
+        loseGetLockToAdmin(store);
+        admin.tell("UPDATE indexer_lock SET expires_at = 1");
+
+        LockStore.View reply = persistently(() -> answer(store.write(hold("a"))));
+
+        assertThat(reply.applied()).isFalse();
+        assertThat(reply.locks()).containsExactly(new LockStore.Lock(GetLocks.OWNER, Optional.empty()));
+        assertThat(owner(store)).isEqualTo("a");
+    }
+
+    @Test
+    void getLockOfAnUnmarkedNodeThatHadTheRowCountsOnlyAfterOneTtl() throws Exception {
+        MysqlLockStore store = open(uri());
+        loseGetLockToAdmin(store);
+        admin.tell("UPDATE indexer_lock SET owner = 'version 0.1', expires_at = 1");
+        Write renewal = new Write(PRICE, "", "", "a", "a", Duration.ofSeconds(2), Optional.empty());
+
+        assertThat(persistently(() -> answer(store.write(renewal))).applied()).isTrue();
+
+        eventually(
+                "no leftover session lasts this long",
+                () -> !answer(store.write(renewal)).applied());
+    }
+
+    @Test
+    void getLockOfAMarkedSessionRefusesNoRenewal() throws Exception {
+        MysqlLockStore store = open(uri());
+        answer(open(uri()).write(hold("dead")));
+        admin.tell("UPDATE indexer_lock SET expires_at = 1");
+
+        assertThat(answer(store.write(hold("a"))).applied()).isTrue();
+        assertThat(answer(store.write(hold("a"))).applied()).isTrue();
+    }
+
+    @Test
+    void getLockOfASessionThatIsClosingRefusesNoRenewal() throws Exception {
+        assertRenewedDespite(2, () -> admin.tell("SELECT RELEASE_LOCK(" + GET_LOCK + ")"));
+    }
+
+    @Test
+    void getLockCheckThatFailsRefusesNoRenewal() throws Exception {
+        assertRenewedDespite(1, () -> {
+            admin.killOthers();
+            return true;
+        });
+    }
+
+    /** Renews while another session has the GET_LOCK, and runs a fault before the given check of its holder. */
+    private void assertRenewedDespite(int check, Callable<?> fault) throws Exception {
+        try (SqlProxy proxy = new SqlProxy(server.port())) {
+            MysqlLockStore store = open(uri(proxy.port()));
+            loseGetLockToAdmin(store);
+            AtomicInteger checks = new AtomicInteger();
+            proxy.beforeExecute(values -> {
+                boolean isCheck = values.matches("(?s)(.*faults\\|){3}.*");
+                if (isCheck && checks.incrementAndGet() == check) {
+                    var unused = persistently(fault::call);
+                }
+            });
+
+            assertThat(persistently(() -> answer(store.write(hold("a")))).applied())
+                    .isTrue();
+            assertThat(checks).hasValue(check);
+        }
+    }
+
+    private void loseGetLockToAdmin(MysqlLockStore store) throws Exception {
+        answer(store.write(hold("a")));
+        admin.tell("KILL " + admin.tell("SELECT IS_USED_LOCK(" + GET_LOCK + ")"));
+        assertThat(admin.tell("SELECT GET_LOCK(" + GET_LOCK + ", 10)")).isEqualTo("1");
     }
 
     @Test
