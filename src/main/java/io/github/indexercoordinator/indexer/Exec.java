@@ -137,6 +137,9 @@ public final class Exec {
             return Future.succeededFuture();
         }
 
+        /** Reports that a Redis server has missed the run's start, or its end. */
+        default void eventNotPublished() {}
+
         /** Reports that the stores were down for too long to record how the work ended. */
         default void resultNotStored() {}
 
@@ -215,6 +218,9 @@ public final class Exec {
         Execution granted = new Execution(grant);
         execution = granted;
         granted.begin();
+        if (!grant.lockWonPublished()) {
+            workload.eventNotPublished();
+        }
         var unused = acquisition.endReservation();
         return acquisition.isCancelled() ? granted.releaseUnused() : granted.runWork();
     }
@@ -372,7 +378,12 @@ public final class Exec {
                                 .change()
                         : ledger -> ledger.ended(ended, /* completed= */ false);
                 storeResult = () -> work.release(
-                        ended, worked, withCapturedFailure(change, ended), events.announcement(ended, event));
+                                ended, worked, withCapturedFailure(change, ended), events.announcement(ended, event))
+                        .andThen(published -> {
+                            if (published.failed() || !published.result()) {
+                                workload.eventNotPublished();
+                            }
+                        });
                 workload.happened(event);
                 if (ranSlot) {
                     workload.slotRunEnded(outcome.succeeded());

@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.history.History;
+import io.github.indexercoordinator.monitor.history.UnpublishedEvents;
 import io.github.indexercoordinator.monitor.history.redis.LossReporter;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.vertx.core.Future;
@@ -13,7 +15,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +30,7 @@ final class LossReporters {
     private final Vertx vertx;
     private final Map<String, RedisLink> links;
     private final Map<RedisLink, LossReporter> reporters = new HashMap<>();
+    private final Set<String> unpublishedExecs = ConcurrentHashMap.newKeySet();
     private volatile boolean left;
 
     /** @param links the connection to each Redis server, by store name */
@@ -36,15 +42,39 @@ final class LossReporters {
 
     /** Reports until {@link #leave}. */
     void start() {
-        reporters.values().forEach(this::keepReporting);
+        reporters.values().forEach(reporter -> repeat(reporter::renew, CHECK_INTERVAL));
     }
 
-    private void keepReporting(LossReporter reporter) {
-        reporter.renew()
+    /** Also reports the events that an {@code exec} with its own connections could not publish. */
+    void watch(UnpublishedEvents ofCommands) {
+        repeat(() -> ofCommands.collect(this::observeLoss), Membership.HEARTBEAT);
+    }
+
+    /** Takes the events of an {@code exec} on the local socket. If Redis has missed its start, it misses its end too. */
+    void observeExec(CoordinatorEvent event) {
+        if (event instanceof CoordinatorEvent.LockWon start
+                && !start.run().stores().containsAll(links.keySet())) {
+            unpublishedExecs.add(start.run().runId());
+            observeLoss();
+        } else if (event instanceof CoordinatorEvent.Released end
+                && unpublishedExecs.remove(end.run().runId())) {
+            observeLoss();
+        }
+    }
+
+    private void observeLoss() {
+        reporters.values().forEach(LossReporter::observeLoss);
+    }
+
+    private void repeat(Supplier<Future<?>> step, Duration interval) {
+        if (left) {
+            return;
+        }
+        step.get()
                 .onFailure(cause -> LOG.debug("could not report on lost events: {}", cause.getMessage()))
                 .onComplete(done -> {
                     if (!left) {
-                        vertx.setTimer(CHECK_INTERVAL.toMillis(), due -> keepReporting(reporter));
+                        vertx.setTimer(interval.toMillis(), due -> repeat(step, interval));
                     }
                 });
     }

@@ -15,6 +15,7 @@ import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.MemoryHistory;
+import io.github.indexercoordinator.monitor.history.UnpublishedEvents;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.monitor.history.disk.FreeSpace;
 import io.github.indexercoordinator.monitor.history.disk.RunRecorder;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 /** Connects a node's memory and disk to the history of the fleet. Thread-safe. */
 final class NodeHistory {
     private final LiveConfiguration live;
+    private final StoreConnections stores;
     private final RedisConnections redis;
     private final InstantSource wallClock;
     private final RecentEvents recent;
@@ -61,6 +63,7 @@ final class NodeHistory {
         OutputSettings settings = configuration.output();
         Optional<Path> directory = stateDirectory.map(state -> DiskHistory.directory(state, configuration));
         this.live = live;
+        this.stores = stores;
         redis = stores.redis();
         wallClock = host.wallClock();
         recent = new RecentEvents(json, wallClock);
@@ -89,6 +92,9 @@ final class NodeHistory {
         recorder.ifPresent(RunRecorder::start);
         crashes.ifPresent(CrashMarker::start);
         losses.start();
+        if (stores.locks().members().size() > 1) {
+            losses.watch(new UnpublishedEvents(stores.records()));
+        }
         disk.ifPresent(runs -> losses.reportEarlierRun(runs, createdAt));
     }
 
@@ -122,6 +128,7 @@ final class NodeHistory {
 
     /** Without a shared store, this node is the only place where an {@code exec} can be recorded. */
     void recordExec(CoordinatorEvent event, boolean publishedByStore) {
+        losses.observeExec(event);
         if (!StoreConnections.hasSharedStore(live.current())) {
             recent.publish(event, publishedByStore);
             recorder.ifPresent(runs -> runs.publish(event, publishedByStore));

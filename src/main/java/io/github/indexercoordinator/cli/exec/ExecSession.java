@@ -31,6 +31,7 @@ import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.history.UnpublishedEvents;
 import io.github.indexercoordinator.monitor.notify.PingVerticle;
 import io.github.indexercoordinator.monitor.poll.FleetReader;
 import io.github.indexercoordinator.node.Servers;
@@ -73,6 +74,7 @@ public final class ExecSession implements Exec.Workload {
     private final Consumer<String> alarms;
     private final Optional<OutputUpload> upload;
     private Optional<Released> end = Optional.empty();
+    private Future<?> gapReported = Future.succeededFuture();
     private boolean outputStored;
     private @Nullable Exec exec;
     private volatile int signalled;
@@ -162,6 +164,7 @@ public final class ExecSession implements Exec.Workload {
                                 ? storeOutputLate().map(result)
                                 : Future.succeededFuture(result))
                         .recover(cause -> Future.failedFuture(failure(cause)))
+                        .eventually(() -> gapReported)
                         .eventually(() -> pings.flush(PING_PATIENCE))
                         .eventually(() -> loop.vertx().undeploy(deployment)))
                 .andThen(ended -> silence = silence())
@@ -302,6 +305,12 @@ public final class ExecSession implements Exec.Workload {
     @Override
     public void storeMissing(String store, List<String> others) {
         hints.accept(messages.storeMissing(store, servers.stores().health().error(store), others));
+    }
+
+    @Override
+    public void eventNotPublished() {
+        gapReported = gapReported.compose(
+                earlier -> new UnpublishedEvents(servers.stores().records()).report());
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.DocumentedRights;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -219,6 +220,21 @@ final class EventCompletenessIT {
         web1.start();
 
         assertGapOnResume(position);
+        assertComplete(false);
+    }
+
+    @Test
+    void anExecOnMysqlAloneIsAGapEvenIfAnotherRunFollows() throws Exception {
+        web2.stop();
+        SseSubscriber connected = web1.subscribe("");
+        linkOfWeb2.refuse(true);
+        try (CoordinatorProcess exec =
+                CoordinatorProcess.start(folder, "-c", "web2.yaml", "exec", "web1", "--", "true")) {
+            assertThat(exec.exitCode()).as(exec.err()).isZero();
+        }
+        web1.run("next");
+
+        assertThat(connected.namesUntil(GAP)).endsWith(GAP);
         assertComplete(false);
     }
 
