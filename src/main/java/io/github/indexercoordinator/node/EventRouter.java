@@ -87,7 +87,6 @@ final class EventRouter implements EventPublisher {
         all.add((event, publishedByStore) -> vertx.eventBus().publish("indexer.events", json.write(event)));
         all.add(history.recent());
         history.recorder().ifPresent(all::add);
-        history.crashes().ifPresent(all::add);
         all.add((event, publishedByStore) -> subscribers.followUps().onEvent(event));
         all.add(subscribers.metrics());
         all.add(subscribers.traces());

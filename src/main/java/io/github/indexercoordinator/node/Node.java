@@ -109,9 +109,10 @@ final class Node implements StoreHealth.Listener {
                         .snapshot()
                         .flatMap(FleetSnapshot::nodes)
                         .ifPresent(history.losses()::observeFleet));
-        history.crashes()
-                .ifPresent(marker ->
-                        fleet.localProblems().register(ProblemKind.NODE_CRASHED, () -> Optional.of(marker.problems())));
+        history.crashes().ifPresent(crash -> {
+            var unused = fleet.monitor().predecessor().thenAccept(crash::observePredecessor);
+            fleet.localProblems().register(ProblemKind.NODE_CRASHED, () -> Optional.of(crash.problems()));
+        });
         status = new NodeStatus(
                 fleet.monitor(),
                 new StatusDetailsReader(configuration, servers),

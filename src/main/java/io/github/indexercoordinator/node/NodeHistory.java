@@ -14,6 +14,7 @@ import io.github.indexercoordinator.monitor.contention.ContentionReading;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
+import io.github.indexercoordinator.monitor.history.InterruptedJobs;
 import io.github.indexercoordinator.monitor.history.MemoryHistory;
 import io.github.indexercoordinator.monitor.history.UnpublishedEvents;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
@@ -42,7 +43,8 @@ final class NodeHistory {
     private final InstantSource wallClock;
     private final RecentEvents recent;
     private final Optional<RunRecorder> recorder;
-    private final Optional<CrashMarker> crashes;
+    private final Optional<CrashMarker> marker;
+    private final Optional<CrashReport> crashes;
     private final RunOutputs outputs;
     private final FleetHistory fleet;
     private final RelayResponder responder;
@@ -68,7 +70,6 @@ final class NodeHistory {
         wallClock = host.wallClock();
         recent = new RecentEvents(json, wallClock);
         recorder = directory.map(root -> new RunRecorder(root, settings, json, wallClock, FreeSpace.OF_FILE_SYSTEM));
-        crashes = stateDirectory.map(state -> new CrashMarker(state, configuration, wallClock));
         outputs =
                 new RunOutputs(host.clock(), recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE, settings);
         createdAt = wallClock.instant();
@@ -85,12 +86,17 @@ final class NodeHistory {
                         () -> live.jobs().keySet(),
                         local,
                         link -> losses.of(link).flush());
+        marker = stateDirectory.map(state -> new CrashMarker(state, configuration, createdAt));
+        crashes = disk.map(runs -> new CrashReport(
+                node,
+                wallClock,
+                new InterruptedJobs(node, createdAt, () -> live.jobs().keySet(), fleet, runs)));
         responder = new RelayResponder(node, FleetHistory.of(local), redis.all(), redis.eventNames());
     }
 
-    void start() {
+    void start(Context context) {
         recorder.ifPresent(RunRecorder::start);
-        crashes.ifPresent(CrashMarker::start);
+        marker.ifPresent(file -> file.start(leftover -> crashes.orElseThrow().examine(leftover, context)));
         losses.start();
         if (stores.locks().members().size() > 1) {
             losses.watch(new UnpublishedEvents(stores.records()));
@@ -105,14 +111,14 @@ final class NodeHistory {
 
     /** Writes what is still buffered, and records a clean stop. Call it when all runs have ended. */
     Future<?> close(Context context) {
-        return Future.join(Stream.of(recorder.map(RunRecorder::close), crashes.map(CrashMarker::close))
+        return Future.join(Stream.of(recorder.map(RunRecorder::close), marker.map(CrashMarker::close))
                 .flatMap(Optional::stream)
                 .map(closed -> Future.fromCompletionStage(closed, context))
                 .toList());
     }
 
     /** Knows whether this node had crashed before it started. */
-    Optional<CrashMarker> crashes() {
+    Optional<CrashReport> crashes() {
         return crashes;
     }
 

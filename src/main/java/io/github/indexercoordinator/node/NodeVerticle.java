@@ -185,8 +185,8 @@ public final class NodeVerticle extends VerticleBase {
                 .onSuccess(checked -> {
                     registerInVertx();
                     httpPort = http.port();
-                    node.history.start();
                     node.takeover.ifPresent(EarlyTakeover::start);
+                    node.history.start(context);
                     node.readPastSuccesses();
                     warnAboutTimeZones();
                 })

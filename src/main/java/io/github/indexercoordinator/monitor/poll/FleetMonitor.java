@@ -8,6 +8,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry.LastRecord;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.HealthRules;
@@ -24,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -104,6 +106,11 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
     @Override
     public Optional<HealthReport> latest() {
         return latest.map(Evaluation::report);
+    }
+
+    /** The record that this node's first heartbeat replaces. Completes once a store responds. */
+    public CompletionStage<Optional<LastRecord>> predecessor() {
+        return poller.predecessor();
     }
 
     /** The snapshot behind {@link #latest()}. */

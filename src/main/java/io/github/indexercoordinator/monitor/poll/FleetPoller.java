@@ -8,6 +8,7 @@ import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.fleet.Silences;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry;
+import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry.LastRecord;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.members.SettingsExchange;
@@ -26,6 +27,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +61,7 @@ final class FleetPoller {
     private final RepairSchedule repairs;
     private final String initialHash;
     private final AtomicBoolean storesChanged = new AtomicBoolean(true);
+    private final CompletableFuture<Optional<LastRecord>> predecessor = new CompletableFuture<>();
 
     private String database = "";
     private Optional<Membership> nodes = Optional.empty();
@@ -153,14 +157,23 @@ final class FleetPoller {
         self.setAvailable(own.canLock() && !(own.lacksMysql() && configuration.hasJobsThatRequireMysql()));
         return Future.all(
                         sources.database().onSuccess(identity -> database = identity),
-                        registry.find(configuration.node())
-                                .onSuccess(stored -> stored.ifPresentOrElse(self::found, this::onHeartbeatMissing)),
+                        registry.find(configuration.node()).onSuccess(this::onOwnRecord),
                         publishSettings(configuration))
                 .compose(ready -> {
                     Member heartbeat = self.heartbeat(configuration, database);
                     String connection = node.connectionName().apply(database.isEmpty() ? "looks" : "looks/" + database);
                     return registry.publish(heartbeat, connection).onSuccess(written -> self.published(heartbeat));
                 });
+    }
+
+    private void onOwnRecord(Optional<LastRecord> stored) {
+        predecessor.complete(stored);
+        stored.flatMap(LastRecord::heartbeat).ifPresentOrElse(self::found, this::onHeartbeatMissing);
+    }
+
+    /** Thread-safe. */
+    CompletionStage<Optional<LastRecord>> predecessor() {
+        return predecessor;
     }
 
     /** The stores may have lost all records without an outage, for example to FLUSHDB. */

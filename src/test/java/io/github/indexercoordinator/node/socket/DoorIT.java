@@ -58,6 +58,7 @@ final class DoorIT extends DoorSite {
         CoordinatorProcess second = node("web1", LONG);
         assertEquals("True", say(program, "held"));
         assertEquals(owner, probe.tell("get", KEY));
+        eventually("the crash is reported", () -> (second.out() + second.err()).contains("after a crash"));
         second.signal("TERM");
         assertEquals(0, second.exitCode());
         assertEquals(owner, probe.tell("get", KEY));

@@ -57,10 +57,18 @@ public final class MemberRegistry {
                 .compose(written -> legacy.register(node.name(), connectionName, node.seenAt()));
     }
 
-    /** The last heartbeat under this name, unless that node has left. */
-    public Future<Optional<Member>> find(String name) {
+    /**
+     * The last record that was written under a node's name.
+     *
+     * @param heartbeat empty if the record marks a clean stop
+     */
+    public record LastRecord(Optional<Member> heartbeat, Duration age) {}
+
+    /** Reads the last record under this name. */
+    public Future<Optional<LastRecord>> find(String name) {
         return records.read(KIND, name)
-                .map(found -> found.filter(record -> !hasLeft(record)).map(MemberRegistry::member));
+                .map(found -> found.map(record -> new LastRecord(
+                        hasLeft(record) ? Optional.empty() : Optional.of(member(record)), record.age())));
     }
 
     /** Marks a node as having left. The mark also overrides a legacy timestamp that could not be removed. */
