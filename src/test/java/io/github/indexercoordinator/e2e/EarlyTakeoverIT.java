@@ -73,15 +73,15 @@ final class EarlyTakeoverIT {
 
     /** Starts a job, and waits until the node has recorded this text about it. */
     private void run(NodeProcess node, String job, String recorded) throws Exception {
+        int earlier = runs(job).size();
         HttpClient.newHttpClient()
                 .send(
-                        HttpRequest.newBuilder(URI.create(
-                                        "http://127.0.0.1:" + node.port() + "/api/triggers/" + job))
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + "/api/triggers/" + job))
                                 .header("Authorization", "Bearer " + NodeProcess.TOKEN)
                                 .POST(HttpRequest.BodyPublishers.noBody())
                                 .build(),
                         HttpResponse.BodyHandlers.discarding());
-        awaitRecord(job, 1, recorded);
+        awaitRecord(job, earlier + 1, recorded);
     }
 
     private void awaitRecord(String job, int attempt, String text) throws Exception {
@@ -119,10 +119,18 @@ final class EarlyTakeoverIT {
                     remote: { command: sh job remote env VIA=/usr/bin/ssh sleep 600 }
                     optout: { command: sh job optout sleep 600, earlyTakeover: false }
                     bytcp: { command: sh job bytcp %1$s --no-defaults -utest -h127.0.0.1 -P%2$d -e 'DO SLEEP(600)' }
+                    again: { command: sh job again bash first-run-connects, whenBusy: queue }
                     byfile: { command: sh job byfile %1$s --no-defaults -utest -S%3$s -e 'DO SLEEP(600)' }
                     """.formatted(
                             other.client(), other.port(), other.socket()));
+            Files.writeString(
+                    folder.resolve("first-run-connects"),
+                    "mkdir begun || exec sleep 600; exec 3<>/dev/tcp/127.0.0.1/" + other.port()
+                            + "; until [ -e go ]; do sleep 0.1; done");
             NodeProcess first = start();
+            run(first, "again", "cannot inspect");
+            Files.createFile(folder.resolve("go"));
+            run(first, "again", "again");
             for (String job : List.of("local", "remote", "optout")) {
                 run(first, job, job);
             }
@@ -136,6 +144,7 @@ final class EarlyTakeoverIT {
             assertLeftToExpire(second, "optout", "earlyTakeover is false");
             assertLeftToExpire(second, "bytcp", "127.0.0.1:" + other.port());
             assertLeftToExpire(second, "byfile", "a Unix socket");
+            assertLeftToExpire(second, "again", "127.0.0.1:" + other.port());
             kill(second);
 
             assertLeftToExpire(start(), "local", "it had been interrupted before");
@@ -156,7 +165,8 @@ final class EarlyTakeoverIT {
                             .formatted(
                                     alone
                                             ? "topology: none"
-                                            : "waitAfterStart: false, uris: ['" + redis.start().uri() + "']",
+                                            : "waitAfterStart: false, uris: ['"
+                                                    + redis.start().uri() + "']",
                                     server.uri("shop")),
                     "load: { command: sh job load sh once }");
             NodeProcess first = start();

@@ -12,6 +12,8 @@ import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.time.BootClock;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,22 +25,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the {@link RunRecord} of each run up to date. One thread does all the work, so a hung disk delays no run. */
 final class ActiveRuns implements RunTracker {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveRuns.class);
-    private static final Duration FIRST_SAMPLE = Duration.ofMillis(250);
-    private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
-    /** Limits sampling to 5% of a core on a host with many processes. */
-    private static final int INTERVAL_PER_SAMPLE_TIME = 20;
+    /** The interval grows with the age of the newest run, because most commands connect right after their start. */
+    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration USUAL_INTERVAL = Duration.ofSeconds(1);
+    /** Limits sampling to a tenth of a core on a host with many processes. */
+    private static final int PAUSE_PER_CPU_TIME = 10;
     /** How late a sample may be before the record counts as outdated. */
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
@@ -53,7 +58,12 @@ final class ActiveRuns implements RunTracker {
             1, new DaemonThreads("active-runs"), new ThreadPoolExecutor.DiscardPolicy());
 
     private final Map<String, Entry> runs = new HashMap<>();
-    private boolean sampling;
+    /** By job, a doubtful connection of any of its runs. The next run may connect just before a crash, unseen. */
+    private final Map<String, String> doubtfulConnections = new HashMap<>();
+
+    private @Nullable ScheduledFuture<?> nextSample;
+    private Duration newestStart = Duration.ZERO;
+    private Duration pausedUntil = Duration.ZERO;
     private Duration nextSampleAt = Duration.ZERO;
 
     private static final class Entry {
@@ -61,8 +71,9 @@ final class ActiveRuns implements RunTracker {
         private final String ownerToken;
         private final Set<Session> sessions = new HashSet<>();
         private RunProcessIds processes;
-        private Optional<String> obstacle;
+        private final Optional<String> obstacle;
         private Set<InetSocketAddress> identifiedClients = Set.of();
+        private @Nullable RunRecord saved;
 
         Entry(IndexerSettings job, String ownerToken, RunProcessIds processes, Optional<String> obstacle) {
             this.job = job;
@@ -91,9 +102,8 @@ final class ActiveRuns implements RunTracker {
             Entry run = runs.computeIfAbsent(
                     processes.runId(), id -> new Entry(job, ownerToken, processes, obstacleAtStart(job, repeat)));
             run.processes = processes;
-            if (!sampling) {
-                sampleIn(FIRST_SAMPLE);
-            }
+            newestStart = clock.now();
+            scheduleSample();
             save(run);
         });
     }
@@ -119,34 +129,46 @@ final class ActiveRuns implements RunTracker {
         thread.shutdown();
     }
 
-    private void sampleIn(Duration delay) {
-        sampling = true;
-        nextSampleAt = clock.now().plus(delay);
-        var unused = thread.schedule(this::sample, delay.toMillis(), TimeUnit.MILLISECONDS);
+    /** Keeps a sample that is due earlier. */
+    private void scheduleSample() {
+        Duration now = clock.now();
+        Duration interval = Collections.min(List.of(now.minus(newestStart), USUAL_INTERVAL));
+        Duration delay = Collections.max(List.of(SHORTEST_INTERVAL, interval, pausedUntil.minus(now)));
+        if (nextSample == null || (now.plus(delay).compareTo(nextSampleAt) < 0 && nextSample.cancel(false))) {
+            nextSampleAt = now.plus(delay);
+            nextSample = thread.schedule(this::sample, delay.toMillis(), TimeUnit.MILLISECONDS);
+        }
     }
 
     private void sample() {
-        sampling = false;
+        nextSample = null;
         if (runs.isEmpty()) {
             return;
         }
-        Duration before = clock.now();
+        ThreadMXBean cpu = ManagementFactory.getThreadMXBean();
+        long before = cpu.getCurrentThreadCpuTime();
+        boolean observed = observeAll();
+        pausedUntil = clock.now().plusNanos((cpu.getCurrentThreadCpuTime() - before) * PAUSE_PER_CPU_TIME);
+        scheduleSample();
+        if (observed) {
+            runs.values().forEach(this::save);
+        }
+    }
+
+    private boolean observeAll() {
         try {
             Map<RunProcessIds, RunSockets> sockets = RunSockets.ofEach(
                     runs.values().stream().map(run -> run.processes).toList(), proc);
             runs.values().forEach(run -> observe(run, requireNonNull(sockets.get(run.processes))));
+            return true;
         } catch (IOException | RuntimeException e) {
             LOG.debug("cannot read the connections of the running commands", e);
-            sampleIn(MIN_INTERVAL);
-            return;
+            return false;
         }
-        Duration affordable = clock.now().minus(before).multipliedBy(INTERVAL_PER_SAMPLE_TIME);
-        sampleIn(Collections.max(List.of(MIN_INTERVAL, Collections.min(List.of(affordable, MAX_INTERVAL)))));
-        runs.values().forEach(this::save);
     }
 
     private void observe(Entry run, RunSockets sockets) {
-        run.obstacle = run.obstacle.or(() -> RemoteWork.inSockets(sockets, isLockStore));
+        RemoteWork.inSockets(sockets, isLockStore).ifPresent(doubt -> doubtfulConnections.put(run.job.id(), doubt));
         database.ifPresent(server -> {
             Set<InetSocketAddress> clients = sockets.tcp().stream()
                     .filter(connection -> server.isDatabase(connection.remote()))
@@ -172,14 +194,27 @@ final class ActiveRuns implements RunTracker {
         }
     }
 
+    /** Skips the write if it would only extend the record's validity by less than the usual interval. */
     private void save(Entry run) {
-        files.save(new RunRecord(
+        RunRecord next = record(run, nextSampleAt.plus(TOLERANCE));
+        RunRecord last = run.saved;
+        if (last == null
+                || !last.equals(record(run, last.currentUntil()))
+                || next.currentUntil().minus(last.currentUntil()).compareTo(USUAL_INTERVAL) >= 0) {
+            run.saved = next;
+            files.save(next);
+        }
+    }
+
+    private RunRecord record(Entry run, Duration currentUntil) {
+        String obstacle = run.obstacle.orElse(doubtfulConnections.getOrDefault(run.job.id(), ""));
+        return new RunRecord(
                 run.ownerToken,
                 run.job.lockNames(),
                 run.job.ttl(),
                 run.processes,
-                run.sessions,
-                run.obstacle.orElse(""),
-                nextSampleAt.plus(TOLERANCE)));
+                Set.copyOf(run.sessions),
+                obstacle,
+                currentUntil);
     }
 }

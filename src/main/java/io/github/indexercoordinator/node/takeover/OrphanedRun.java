@@ -4,6 +4,7 @@ import io.github.indexercoordinator.guard.ProcessTable;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.time.BootClock;
@@ -165,8 +166,11 @@ final class OrphanedRun {
             if (held.stream().anyMatch(holder -> wasRenewedAfterRecord(holder, readAt))) {
                 return leaveToExpire("its file in the state directory is outdated");
             }
-            return node.locks()
-                    .expire(run.locks(), run.ownerToken())
+            return Future.join(held.stream()
+                            .map(Holder::ownerToken)
+                            .distinct()
+                            .map(token -> node.locks().expire(run.locks(), token))
+                            .toList())
                     .compose(sent -> node.locks().status(run.job()))
                     .compose(after -> report(held, after));
         });
@@ -175,7 +179,8 @@ final class OrphanedRun {
     private List<Holder> locksIn(LockStatus status) {
         return status.holders().values().stream()
                 .flatMap(Optional::stream)
-                .filter(holder -> holder.ownerToken().equals(run.ownerToken()))
+                .filter(holder -> holder.ownerToken().equals(run.ownerToken())
+                        || holder.ownerToken().equals(OwnerToken.REVOKED + run.ownerToken()))
                 .toList();
     }
 

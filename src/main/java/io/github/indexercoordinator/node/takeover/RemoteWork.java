@@ -44,6 +44,7 @@ final class RemoteWork {
                 .or(() -> sockets.socketFiles().stream().allMatch(OTHER_SOCKET_FILES.asMatchPredicate())
                         ? Optional.empty()
                         : Optional.of("a Unix socket"))
-                .map(peer -> "it was connected to " + peer + ", which may be a database that this node cannot inspect");
+                .map(peer ->
+                        "the job was connected to " + peer + ", which may be a database that this node cannot inspect");
     }
 }

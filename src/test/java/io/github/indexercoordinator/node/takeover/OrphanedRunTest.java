@@ -7,6 +7,7 @@ import io.github.indexercoordinator.guard.ProcessTable;
 import io.github.indexercoordinator.guard.RunProcessIds;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.testing.FakeSessions;
 import io.github.indexercoordinator.testing.SilenceableStore;
@@ -209,5 +210,13 @@ final class OrphanedRunTest {
         Files.writeString(state.resolve(ID), Files.readString(state.resolve(ID)).replace("obstacle", "damaged"));
         assertThat(node(7, 3, "boot", "ns").orphans()).isEmpty();
         assertThat(state).isEmptyDirectory();
+    }
+
+    @Test
+    void freesTheLockOfARunThatWasBeingCancelled() {
+        redis.forget();
+        redis.held("dump", OwnerToken.REVOKED + TOKEN, TTL);
+        assertThat(frees(orphan(""))).isTrue();
+        assertThat(mysql.owner("dump")).isEmpty();
     }
 }
