@@ -16,7 +16,7 @@ public enum QueueReason {
     MAX_RUNS,
     /** A node that is not stopping. */
     DRAINING,
-    /** The end of the wait that follows a lock store's data loss. */
+    /** The end of the wait that follows a lock store's data loss, or for a run in an unreachable store. */
     RECOVERY,
     /** A lock store that the job needs, or a node that reaches both lock stores. */
     STORE;

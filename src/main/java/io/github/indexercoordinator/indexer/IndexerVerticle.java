@@ -28,6 +28,7 @@ public final class IndexerVerticle extends VerticleBase {
     private static final String STOP_NOW = "indexer.stop-now";
     private static final String MISSED = "indexer.missed";
     private static final String EXPIRED = "indexer.lock-expired";
+    private static final String STORE_DOWN = "indexer.store-down";
     private static final String CHANGED = "indexer.ledgers-changed";
 
     private final IndexerSettings settings;
@@ -50,6 +51,11 @@ public final class IndexerVerticle extends VerticleBase {
     /** Reports to the jobs of this JVM that this store has connected, so they may have missed events. */
     public static void reconnected(EventBus eventBus, String store) {
         eventBus.publish(MISSED, store, new DeliveryOptions().setLocalOnly(true));
+    }
+
+    /** Reports to the jobs of this JVM that this store is unreachable. */
+    public static void storeDown(EventBus eventBus, String store) {
+        eventBus.publish(STORE_DOWN, store, new DeliveryOptions().setLocalOnly(true));
     }
 
     /** Reports to the jobs of this JVM that a run is known to be dead, and that its locks have been freed. */
@@ -91,6 +97,7 @@ public final class IndexerVerticle extends VerticleBase {
         bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> triggered(made, message));
         bus.localConsumer(statusAddress(settings.id()), question -> question.reply(made.status()));
         bus.<JsonObject>localConsumer(heardAddress(settings.id()), event -> made.onEvent(event.body()));
+        bus.<String>localConsumer(STORE_DOWN, store -> made.onStoreDown(store.body()));
         bus.<String>localConsumer(MISSED, store -> made.onReconnected(store.body()));
         bus.<JsonObject>localConsumer(
                 EXPIRED,

@@ -14,6 +14,7 @@ import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
@@ -29,6 +30,7 @@ import io.github.indexercoordinator.lock.RaceOutcome;
 import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.TriggerRequest;
+import io.github.indexercoordinator.lock.UnreachableRuns;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.AsyncResult;
@@ -90,6 +92,7 @@ public final class JobWorker {
     private final Executor context;
     private final RunSlots slots;
     private final LedgerMemory memory = new LedgerMemory();
+    private final UnreachableRuns unreachableRuns = new UnreachableRuns();
     private final PendingTriggers triggers;
     private final PollTimer polls;
     private final Promise<Void> drained = Promise.promise();
@@ -114,6 +117,7 @@ public final class JobWorker {
         slots = resources.peers().slots();
         triggers = new PendingTriggers(resources, this::events);
         polls = new PollTimer(this::pollPolicy, this::race, timers, resources.clock(), resources.random());
+        memory.waitFor(unreachableRuns);
         setup = setUp(job);
     }
 
@@ -293,6 +297,9 @@ public final class JobWorker {
         String cause = AtMostOnce.lastFailureWasAbandoned(answer.ledger())
                 ? "it was interrupted and has onInterrupt: fail, or ran under exec --slot; check what it completed"
                 : "three times in a row its node died or could not confirm that it had exited; find the cause";
+        if (AbandonedRun.isUnknown(answer.ledger(), answer.ledger().fence())) {
+            cause = "its result is unknown, because a lock store is unreachable; check what it completed";
+        }
         LOG.atError()
                 .addKeyValue("indexer", id)
                 .addKeyValue("attempts", last.attempt())
@@ -355,11 +362,12 @@ public final class JobWorker {
         }
     }
 
-    // Events, which only move the next poll
+    // Events, which only affect when the job polls and how long it waits
 
     /** Takes a published event of any node about this job or its groups. It may be malformed or forged. */
     public void onEvent(JsonObject message) {
         EventReader.read(message).map(PublishedEvent::event).ifPresent(event -> {
+            unreachableRuns.onEvent(event, resources.clock().now());
             boolean thisJob = event.indexer().filter(id::equals).isPresent();
             if (event instanceof LockRevoked && run != null) {
                 run.renewNow(); // The renewal shows whether it concerns this run.
@@ -383,6 +391,7 @@ public final class JobWorker {
 
     /** Reports that this node has freed the locks of a run of any job, after proving that the run is dead. */
     public void onLockExpired(String job, String ownerToken) {
+        unreachableRuns.ended(ownerToken);
         if (job.equals(id)) {
             memory.reconnects().ownerDied(ownerToken);
             polls.schedule(PollPolicy::afterOwnLockExpired);
@@ -407,8 +416,14 @@ public final class JobWorker {
                 || !triggers.isEmpty();
     }
 
+    /** Reports that this node has lost its connection to a store. */
+    public void onStoreDown(String store) {
+        unreachableRuns.storeDown(store, resources.clock().now());
+    }
+
     /** Reports that a store has connected. Events may have been missed, and the store may have lost locks. */
     public void onReconnected(String store) {
+        unreachableRuns.storeUp(store, resources.clock().now());
         memory.reconnects().connected(store, resources.clock().now());
         if (run != null) {
             run.renewNow();

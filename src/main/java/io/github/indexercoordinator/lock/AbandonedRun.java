@@ -2,19 +2,28 @@ package io.github.indexercoordinator.lock;
 
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The job's newest run that was interrupted and not repeated because of {@code onInterrupt: fail} or {@code exec
  * --slot}. The record outlasts later runs, because they do not complete its work.
  *
  * @param at when it was abandoned
- * @param startedAtMillis since 1970
+ * @param startedAtMillis since 1970. For a run that was found after a split, the start of the last run but one.
  * @param nextWasQueued whether the following run had been requested by then
  * @param byExec whether it was an {@code exec --slot}
+ * @param unknown whether its result may be in a lock store that was unreachable
  */
 public record AbandonedRun(
-        String node, String runId, Instant at, long startedAtMillis, boolean nextWasQueued, boolean byExec) {
+        String node,
+        String runId,
+        Instant at,
+        long startedAtMillis,
+        boolean nextWasQueued,
+        boolean byExec,
+        boolean unknown) {
     /** Empty if the run turned out to have completed. */
     private static final LedgerField<Optional<AbandonedRun>> FIELD = new LedgerField<>(
             "abandoned",
@@ -23,6 +32,16 @@ public record AbandonedRun(
 
     /** The newest one, however old it is. */
     public static Optional<AbandonedRun> newest(Ledger ledger) {
+        return recorded(ledger).filter(run -> !run.hasResultIn(ledger));
+    }
+
+    private boolean hasResultIn(Ledger ledger) {
+        LastRun last = ledger.last();
+        return TrackedRun.isClosed(ledger, runId)
+                || (last.id().equals(runId) && last.info().outcome().completed());
+    }
+
+    private static Optional<AbandonedRun> recorded(Ledger ledger) {
         Optional<AbandonedRun> stored = ledger.get(FIELD).flatMap(LedgerField.Tagged::value);
         RunInfo.Failures failure = ledger.last().info().failures();
         if (!AtMostOnce.lastFailureWasAbandoned(ledger)
@@ -36,14 +55,15 @@ public record AbandonedRun(
                 Instant.ofEpochMilli(failure.sinceMillis()),
                 0,
                 /* nextWasQueued= */ false,
-                /* byExec= */ false));
+                /* byExec= */ false,
+                /* unknown= */ false));
     }
 
     /** Whether no later run replaces it. A run that was queued already does not: nobody had seen the interruption. */
     public boolean isOpenIn(Ledger ledger) {
-        long startBeforeLast =
-                RunStats.stored(ledger).map(RunStats::startedAtMillis).orElse(0L);
-        return AtMostOnce.lastFailureWasAbandoned(ledger) || (nextWasQueued && startBeforeLast <= startedAtMillis);
+
+        return AtMostOnce.lastFailureWasAbandoned(ledger)
+                || (nextWasQueued && startBeforeLast(ledger) <= startedAtMillis);
     }
 
     /** Records an abandoned run at a time in milliseconds since 1970, unless an operator has revoked it. */
@@ -52,15 +72,82 @@ public record AbandonedRun(
             return ledger;
         }
         // A release that is repeated after a write conflict may have found a queued trigger, but keeps its time.
-        Optional<AbandonedRun> recorded = ledger.get(FIELD, run.fence()).flatMap(value -> value);
+        Optional<AbandonedRun> recorded = of(ledger, run.fence());
         AbandonedRun abandoned = new AbandonedRun(
                 run.info().node(),
                 run.id(),
                 recorded.map(AbandonedRun::at).orElse(Instant.ofEpochMilli(at)),
                 run.info().startedAtMillis(),
                 ledger.wantedFence() > run.fence(),
-                SlotRun.is(ledger, run.fence()));
+                SlotRun.is(ledger, run.fence()),
+                /* unknown= */ false);
         return ledger.with(FIELD, run.fence(), Optional.of(abandoned));
+    }
+
+    /** Records a run that later runs have replaced unknowingly. It stays open until yet another one starts. */
+    static Ledger recordReplaced(Ledger ledger, long fence, TrackedRun run, long atMillis) {
+        AbandonedRun abandoned = new AbandonedRun(
+                run.node(),
+                run.runId(),
+                Instant.ofEpochMilli(atMillis),
+                startBeforeLast(ledger),
+                /* nextWasQueued= */ true,
+                run.byExec(),
+                /* unknown= */ true);
+        return ledger.with(FIELD, fence, Optional.of(abandoned));
+    }
+
+    private static long startBeforeLast(Ledger ledger) {
+        return RunStats.stored(ledger).map(RunStats::startedAtMillis).orElse(0L);
+    }
+
+    /** Whether the run with this fencing token or a later one has been recorded. */
+    static boolean covers(Ledger ledger, long fence) {
+        return ledger.get(FIELD).filter(run -> run.fence() >= fence).isPresent();
+    }
+
+    /** Whether the run with this fencing token is recorded with an unknown result. */
+    public static boolean isUnknown(Ledger ledger, long fence) {
+        return of(ledger, fence).filter(AbandonedRun::unknown).isPresent();
+    }
+
+    static Ledger withUnknown(Ledger ledger, long fence, boolean unknown) {
+        return of(ledger, fence)
+                .filter(run -> run.unknown != unknown)
+                .map(run -> new AbandonedRun(
+                        run.node, run.runId, run.at, run.startedAtMillis, run.nextWasQueued, run.byExec, unknown))
+                .map(run -> ledger.with(FIELD, fence, Optional.of(run)))
+                .orElse(ledger);
+    }
+
+    private static Optional<AbandonedRun> of(Ledger ledger, long fence) {
+        return ledger.get(FIELD, fence).flatMap(value -> value);
+    }
+
+    private static long recordedFence(Ledger ledger) {
+        return ledger.get(FIELD).map(LedgerField.Tagged::fence).orElse(0L);
+    }
+
+    /** Withdraws the record if a store has the run's result, which the merge may have dropped. */
+    static Ledger withdrawIfCompleted(Ledger merged, List<Ledger> copies) {
+        long fence = recordedFence(merged);
+        return of(merged, fence)
+                .filter(run -> run.hasResultIn(merged) || copies.stream().anyMatch(run::hasResultIn))
+                .map(run -> withdraw(merged, fence))
+                .orElse(merged);
+    }
+
+    /**
+     * For a ledger that is merged from all stores: a run that has neither a result nor a lock was interrupted.
+     *
+     * @param alive the ids of the runs that hold a lock
+     */
+    static Ledger confirm(Ledger ledger, Set<String> alive) {
+        long fence = recordedFence(ledger);
+        return of(ledger, fence)
+                .filter(run -> !alive.contains(run.runId))
+                .map(run -> withUnknown(ledger, fence, /* unknown= */ false))
+                .orElse(ledger);
     }
 
     /** Removes the record of a run that completed, but could not store its result before its lock expired. */
@@ -80,7 +167,8 @@ public record AbandonedRun(
                         startedAtMillis,
                         "queued",
                         nextWasQueued)
-                .put("exec", byExec);
+                .put("exec", byExec)
+                .mergeIn(unknown ? JsonObject.of("unknown", true) : JsonObject.of());
     }
 
     private static AbandonedRun fromJson(JsonObject json) {
@@ -90,6 +178,7 @@ public record AbandonedRun(
                 Instant.ofEpochMilli(json.getLong("at")),
                 json.getLong("startedAt"),
                 json.getBoolean("queued"),
-                json.getBoolean("exec", false));
+                json.getBoolean("exec", false),
+                json.getBoolean("unknown", false));
     }
 }

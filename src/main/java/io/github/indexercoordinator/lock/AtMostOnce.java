@@ -29,6 +29,11 @@ public final class AtMostOnce {
         return granted.with(MARK, granted.fence(), granted.last().ownerToken());
     }
 
+    /** Whether the ledger's last run is marked. */
+    static boolean isMarked(Ledger ledger) {
+        return ledger.get(MARK, ledger.fence()).isPresent();
+    }
+
     /** Lets another node take the run. Only the token's owner may call this, if it never started the command. */
     public static Ledger withdraw(Ledger ledger, String token) {
         return unsettledMark(ledger)
@@ -69,7 +74,10 @@ public final class AtMostOnce {
                 .filter(mark ->
                         hasLostLock(ledger, mark, locks) && !mark.value().equals(token))
                 .map(mark -> abandonMarked(ledger, mark, locks.clockMicros() / 1000))
-                .or(() -> SlotRun.abandonExpired(ledger, locks, token));
+                .or(() -> SlotRun.abandonExpired(ledger, locks, token))
+                .map(next -> locks.missingStores().isEmpty()
+                        ? next
+                        : AbandonedRun.withUnknown(next, ledger.fence(), /* unknown= */ true));
     }
 
     /** An {@code exec} of several jobs can take the expired lock before any node has seen it free. */

@@ -81,7 +81,7 @@ final class Attempt {
         if (copies.values().stream().anyMatch(Copy::newerFormat)) {
             return unavailable();
         }
-        Reading reading = race.ledgers().merge(views, copies, race.terms(), claim.token());
+        Reading reading = merge(views, copies);
         // Unlike a run, a pause is valid even if this attempt stores nothing.
         race.memory().learnPause(reading.ledger().pause());
         Obstacles obstacles = reading.obstacles();
@@ -104,7 +104,7 @@ final class Attempt {
             race.recovery().reset();
             return write(answer, reading);
         }
-        Optional<Duration> wait = waitForHolders(reading, writable);
+        Optional<Duration> wait = waitForHolders(answer, reading, writable);
         if (wait.isPresent()) {
             return basis == Basis.PREDICTION ? retry() : queueDuringRecovery(reading, locks, wait.get());
         }
@@ -113,7 +113,26 @@ final class Attempt {
         }
         return answer.granted() && !locking.isComplete(views.keySet())
                 ? lockAndRunAgain(views, reading)
-                : write(answer, reading);
+                : write(trackingRun(answer, locks), reading);
+    }
+
+    private Reading merge(Map<LockStore, View> views, Map<LockStore, Copy> copies) {
+        boolean complete = views.size() == stores.members().size()
+                && race.memory()
+                        .reconnects()
+                        .recoveryLeft(race.recovery().restoreTime(), readAt)
+                        .isEmpty();
+        Reading reading = race.ledgers().merge(views, copies, race.terms(), claim.token(), complete);
+        if (stores.haveOptionalFallback()) {
+            race.memory().unreachableRuns().ifPresent(runs -> runs.observe(race, reading, readAt));
+        }
+        return reading;
+    }
+
+    private Answer trackingRun(Answer answer, LockObservation locks) {
+        Ledger next =
+                answer.granted() ? TrackedRun.track(answer.ledger(), stores, locks.missingStores()) : answer.ledger();
+        return new Answer(answer.kind(), next, answer.mustBeStored(), answer.perTrigger());
     }
 
     /**
@@ -134,7 +153,7 @@ final class Attempt {
     }
 
     /** When to read again, if a lock that looks free may be in use. The waits run concurrently, and never add up. */
-    private Optional<Duration> waitForHolders(Reading reading, List<LockStore> writable) {
+    private Optional<Duration> waitForHolders(Answer answer, Reading reading, List<LockStore> writable) {
         List<Duration> waits = new ArrayList<>();
         if (!renewsOwnLocks(reading) && !stores.mayGrant(writable, race.terms().ttl())) {
             waits.add(race.recovery().restartPollDelay());
@@ -146,6 +165,14 @@ final class Attempt {
                     .delay(race, reading.ledger().last(), writable, readAt)
                     .ifPresent(waits::add);
         }
+        race.memory().unreachableRuns().ifPresent(runs -> {
+            runs.waitForLease(race, readAt).ifPresent(waits::add);
+            LastRun last = reading.ledger().last();
+            if (answer.kind() == Kind.GIVEN_UP && AbandonedRun.isUnknown(answer.ledger(), last.fence())) {
+                runs.waitForResult(last.ownerToken(), race.terms().ttl(), readAt)
+                        .ifPresent(waits::add);
+            }
+        });
         return waits.stream().min(Comparator.naturalOrder());
     }
 

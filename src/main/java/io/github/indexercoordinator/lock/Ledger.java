@@ -235,7 +235,8 @@ public record Ledger(
      */
     public Ledger ended(LastRun run, boolean completed) {
         long done = completed ? Math.max(settledFence, run.fence()) : settledFence;
-        return new Ledger(last.merge(run), wantedFence, done, nextTrigger, pause, triggerIds, fields);
+        return TrackedRun.ended(
+                new Ledger(last.merge(run), wantedFence, done, nextTrigger, pause, triggerIds, fields), run);
     }
 
     /** The last run is not repeated any more. */

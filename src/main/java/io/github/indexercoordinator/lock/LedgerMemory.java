@@ -28,6 +28,7 @@ public final class LedgerMemory {
 
     private final Map<LockStore, Reply> replies = new HashMap<>();
     private final Reconnects reconnects = new Reconnects();
+    private Optional<UnreachableRuns> unreachableRuns = Optional.empty();
     private Ledger ledger = Ledger.NONE;
 
     /** When the last read was sent, by the boot clock; null if it showed that the job is held back. */
@@ -44,6 +45,15 @@ public final class LedgerMemory {
 
     public Reconnects reconnects() {
         return reconnects;
+    }
+
+    /** Makes races wait for these runs. Only a process that polls regularly knows enough about them. */
+    public void waitFor(UnreachableRuns runs) {
+        unreachableRuns = Optional.of(runs);
+    }
+
+    Optional<UnreachableRuns> unreachableRuns() {
+        return unreachableRuns;
     }
 
     /** Estimates the stores' clock at a time of the boot clock. */

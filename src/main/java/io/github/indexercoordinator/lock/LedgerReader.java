@@ -6,6 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +20,7 @@ final class LedgerReader {
     private static final long MAX_CLOCK_LAG_MICROS = 60_000_000;
 
     private final String job;
+    private final LockStores stores;
     private final LedgerMemory memory;
     /** The fault last logged for each store, so that it is not logged at every poll. */
     private final Map<LockStore, LedgerFault> reportedFaults = new HashMap<>();
@@ -31,7 +35,8 @@ final class LedgerReader {
      */
     record Reading(Map<LockStore, Copy> copies, Ledger ledger, Obstacles obstacles, long clock, long earliestClock) {}
 
-    LedgerReader(String job, LedgerMemory memory) {
+    LedgerReader(String job, LockStores stores, LedgerMemory memory) {
+        this.stores = stores;
         this.job = job;
         this.memory = memory;
     }
@@ -55,8 +60,12 @@ final class LedgerReader {
         return copies;
     }
 
-    /** @param token the caller's owner token, whose locks are no obstacle */
-    Reading merge(Map<LockStore, View> views, Map<LockStore, Copy> parsed, LockTerms terms, String token) {
+    /**
+     * @param token the caller's owner token, whose locks are no obstacle
+     * @param complete whether all stores have responded, and holders have had the time to record their results
+     */
+    Reading merge(
+            Map<LockStore, View> views, Map<LockStore, Copy> parsed, LockTerms terms, String token, boolean complete) {
         List<Copy> stored = List.copyOf(parsed.values());
         Ledger merged = memory.ledger();
         for (Copy copy : stored) {
@@ -68,11 +77,22 @@ final class LedgerReader {
                 views.values().stream().mapToLong(View::clockMicros).summaryStatistics();
         long clock = clocks.getMax();
         Obstacles obstacles = Obstacles.in(views, copies, terms, token);
+        merged = TrackedRun.closeCancelled(merged);
         if (stored.size() > 1) {
             List<String> owners =
                     obstacles.holders().stream().map(Holder::ownerToken).toList();
-            merged = Overlap.recordAmong(
-                    merged, stored.stream().map(Copy::ledger).toList(), owners, clock);
+            List<Ledger> ledgers = stored.stream().map(Copy::ledger).toList();
+            merged = AbandonedRun.withdrawIfCompleted(Overlap.recordAmong(merged, ledgers, owners, clock), ledgers);
+            if (complete) {
+                Set<String> alive = Stream.concat(owners.stream(), Stream.of(token))
+                        .map(OwnerToken::runId)
+                        .collect(Collectors.toSet());
+                // With a required store or a majority, every grant knows of all runs that have started before it.
+                if (stores.haveOptionalFallback()) {
+                    merged = TrackedRun.abandonReplaced(merged, alive, clock / 1000);
+                }
+                merged = AbandonedRun.confirm(merged, alive);
+            }
         }
         return new Reading(copies, merged, obstacles, clock, Math.max(clocks.getMin(), clock - MAX_CLOCK_LAG_MICROS));
     }

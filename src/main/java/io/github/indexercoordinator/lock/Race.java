@@ -83,7 +83,7 @@ public final class Race {
                 memory,
                 rule,
                 new Claim(terms, tokens, timers),
-                new LedgerReader(terms.names().get(0), memory),
+                new LedgerReader(terms.names().get(0), stores, memory),
                 new DataLossRecovery(terms, stores, memory),
                 clock,
                 random);

@@ -134,6 +134,9 @@ final class EventRouter implements EventPublisher {
 
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
+        if (event instanceof CoordinatorEvent.StoreDown down) {
+            IndexerVerticle.storeDown(vertx.eventBus(), down.store());
+        }
         destinations.publish(event, publishedByStore);
     }
 

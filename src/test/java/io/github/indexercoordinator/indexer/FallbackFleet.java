@@ -155,12 +155,15 @@ final class FallbackFleet {
             workers.values().forEach(JobWorker::start);
         }
 
+        JobWorker worker(String job) {
+            return Objects.requireNonNull(workers.get(job));
+        }
+
         /** Returns the decision as {@code EVENT REASON}, once there is one. */
         @CanIgnoreReturnValue
         Future<String> trigger(String job, String id) {
             Promise<JsonObject> decision = Promise.promise();
-            Objects.requireNonNull(workers.get(job))
-                    .trigger(new Trigger(job, Optional.of(id), "test"), decision::complete);
+            worker(job).trigger(new Trigger(job, Optional.of(id), "test"), decision::complete);
             return decision.future().map(event -> event.getString("event") + " " + event.getString("reason"));
         }
 

@@ -7,6 +7,8 @@ import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Overlap;
 import io.github.indexercoordinator.lock.Pause;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -328,5 +330,58 @@ final class FallbackTest {
 
         assertThat(Overlap.newest(fleet.operations().status("price").result().ledger()))
                 .isEmpty();
+    }
+
+    private void announceRunOnRedis(String event, String owner) {
+        web2.worker("pinned")
+                .onEvent(JsonObject.of(
+                        "event", event, "indexer", "pinned", "owner", owner, "stores", JsonArray.of("redis")));
+    }
+
+    @Test
+    void theWaitForAKnownRunEndsWithThatRunDespiteARepeatedEvent() {
+        fleet.advanceSeconds(20);
+        announceRunOnRedis("lock-won", ENDED_RUN);
+        fleet.redis.silent = true;
+        assertThat(web2.trigger("pinned", "t1").result()).isEqualTo("queued recovery");
+
+        announceRunOnRedis("released", ENDED_RUN);
+        announceRunOnRedis("lock-won", ENDED_RUN);
+        fleet.advanceSeconds(4);
+
+        assertThat(fleet.runs()).containsExactly("web2");
+    }
+
+    @Test
+    void eventsCannotExtendTheWaitBeyondOneTtlOfTheOutage() {
+        announceRunOnRedis("lock-won", ENDED_RUN);
+        fleet.redis.silent = true;
+        web2.worker("pinned").onStoreDown("redis");
+        web2.trigger("pinned", "t1");
+        for (int i = 0; i < 59; i++) {
+            announceRunOnRedis("lock-won", "forged" + i);
+            fleet.advanceSeconds(1);
+        }
+        assertThat(fleet.runs()).isEmpty();
+
+        fleet.advanceSeconds(4);
+
+        assertThat(fleet.runs()).containsExactly("web2");
+    }
+
+    @Test
+    void aRunThatEndedWhileAStoreWasDownIsNoInterruptionWhenThatStoreReturns() {
+        web1.trigger("feed", "t0");
+        fleet.mysql.silent = true;
+        for (int i = 0; i < 3; i++) {
+            fleet.finish(i);
+            web1.trigger("feed", "next" + i);
+        }
+        fleet.finish(3);
+        web1.toMysql.down = true;
+        fleet.mysql.silent = false;
+        fleet.advanceSeconds(130);
+
+        assertThat(AbandonedRun.newest(fleet.ledgerIn(fleet.mysql, "feed"))).isEmpty();
     }
 }

@@ -69,7 +69,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
 
     /** Those with one scripted fault for each seed. */
     static final List<Fleet> SCRIPTED = Stream.of("redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3")
-            .map(stores -> of(stores + ",takeover"))
+            .flatMap(stores -> Stream.of(of(stores + ",takeover"), of(stores + ",queue,once,unreachable")))
             .toList();
 
     static Fleet of(String name) {
@@ -156,6 +156,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether a restarted node frees its predecessor's locks. The other fleets cover the ordinary expiry. */
     boolean expiresEarly() {
         return queue || timesTakeovers();
+    }
+
+    /** Whether {@link Splits} replaces the random faults. */
+    boolean hasUnreachableRun() {
+        return name.contains("unreachable");
     }
 
     /** Whether a majority decides. */

@@ -348,7 +348,7 @@ final class Node {
     }
 
     String token() {
-        return "n%d:%d:%016d".formatted(id, life, tokens++);
+        return "n%d:%d:%d%015d".formatted(id, life, id, tokens++);
     }
 
     Timers timers() {
@@ -400,6 +400,7 @@ final class Node {
 
     /** Loses the connection now, and reconnects as soon as the server is back. */
     void reconnectAt(Server server, long time) {
+        run(life, () -> indexers.values().forEach(worker -> worker.onStoreDown(server.name)));
         subscribed.remove(server);
         int attempt = subscriptions.merge(server, 1, Integer::sum);
         after(time - world.now(), () -> subscribe(server, attempt));

@@ -107,7 +107,7 @@ public final class EventText {
             case NODES -> "waiting for a node that may run it";
             case MAX_RUNS -> "waiting for a node below maxRuns";
             case DRAINING -> "waiting for a node that is not stopping";
-            case RECOVERY -> "waiting because a lock store has restarted or lost its data";
+            case RECOVERY -> "waiting because a lock store has restarted, lost its data or become unreachable";
             case STORE -> "waiting because a lock store is down";
         };
     }

@@ -46,10 +46,13 @@ final class InterruptedRule extends JobRule {
     private Problem abandoned(JobStatus job, AbandonedRun run) {
         String cause = run.byExec() ? "exec --slot" : "onInterrupt: fail";
         String rerun = run.byExec() ? "run its crontab line" : "indexer-coordinator trigger " + job.name();
+        String what = run.unknown()
+                ? " has an unknown result on " + run.node() + ", because a lock store was unreachable,"
+                : " was interrupted on " + run.node();
         return Problem.critical(
                         kind(),
                         job.name(),
-                        job.name() + " was interrupted on " + run.node() + " and is not repeated (" + cause + ")",
+                        job.name() + what + " and is not repeated (" + cause + ")",
                         "Check what run " + run.runId() + " completed. To run the job again: " + rerun)
                 .withSince(run.at())
                 .withRun(run.runId());

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.AtMostOnce;
+import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockObservation;
+import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -30,6 +35,25 @@ final class JobPolicyRulesTest {
                 ledger -> AtMostOnce.abandon(ledger, ledger.last().ended(RunOutcome.INTERRUPTED, "", 1), 1);
 
         assertThat(fleet.problems()).isEqualTo("interrupted price");
+    }
+
+    @Test
+    void aResultThatMayBeInAnUnreachableStoreIsCalledUnknown() throws Exception {
+        LockObservation locks =
+                new LockObservation(false, false, false, 1_000_000, 1_000_000, Duration.ZERO, List.of("redis"));
+        Decision.Terms terms = new Decision.Terms("web1", false, Duration.ZERO, /* atMostOnce= */ true);
+        Ledger pending = new Ledger(LastRun.NONE, 1, 0, Ledger.NONE.nextTrigger(), Pause.NONE, Map.of(), Map.of());
+        Ledger running =
+                Decision.decide(pending, List.of(), locks, terms, "first").ledger();
+        SnapshotBuilder fleet = new SnapshotBuilder("onInterrupt: fail");
+        fleet.ledgerChange = any ->
+                Decision.decide(running, List.of(), locks, terms, "second").ledger();
+
+        assertThat(HealthRules.evaluate(fleet.build()).problems())
+                .singleElement()
+                .extracting(Problem::summary)
+                .asString()
+                .startsWith("price has an unknown result on web1");
     }
 
     @Test

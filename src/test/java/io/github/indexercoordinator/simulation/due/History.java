@@ -166,7 +166,7 @@ public final class History {
         String what = work.abandoned ? "abandoned run" : "failed deployment";
         if (facts.lostDataSince(work.startedAt)) {
             facts.exception(what + " caused no message, because the store lost its record first", work);
-        } else if (wasReplacedInSplit(work)) {
+        } else if (!work.abandoned && wasReplacedInSplit(work)) {
             facts.exception(what + " caused no message, because a run on the other side of a split replaced it", work);
         } else {
             facts.fault(what + " caused no message", work);

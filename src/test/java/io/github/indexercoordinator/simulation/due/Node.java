@@ -279,6 +279,8 @@ final class Node {
         requestRound();
         if (store.isWritableFrom(host.machine)) {
             workers.values().forEach(worker -> worker.onReconnected(store.name));
+        } else {
+            workers.values().forEach(worker -> worker.onStoreDown(store.name));
         }
     }
 

@@ -1,0 +1,118 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.LedgerField.Tagged;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A run that is never repeated, recorded so that no merge drops it. A ledger keeps only its newest run, which after a
+ * split may know nothing of the other side's. Each side therefore has its own field, as do the runs on all stores.
+ *
+ * @param closed whether it needs no report, because it has completed, was cancelled or never started
+ */
+record TrackedRun(String node, String runId, boolean byExec, boolean closed) {
+    /** Field 0 is for grants in all stores. The others are chosen by the first store that is missing. */
+    private static final List<LedgerField<TrackedRun>> FIELDS = Stream.of(0, 1, 2, 3)
+            .map(side -> new LedgerField<>("tracked:" + side, TrackedRun::toJson, TrackedRun::fromJson))
+            .toList();
+
+    /** Tracks the run that this ledger grants, if it has {@code onInterrupt: fail} or is an {@code exec --slot}. */
+    static Ledger track(Ledger granted, LockStores stores, List<String> missingStores) {
+        LastRun run = granted.last();
+        boolean byExec = SlotRun.is(granted, run.fence());
+        if (stores.members().size() == 1 || !(byExec || AtMostOnce.isMarked(granted))) {
+            return granted;
+        }
+        List<String> names =
+                stores.members().stream().map(LockStores.Member::name).toList();
+        int side = missingStores.isEmpty() ? 0 : 1 + names.indexOf(missingStores.get(0)) % (FIELDS.size() - 1);
+        // The field's previous run cannot wait any longer for its result.
+        Ledger before = stores.haveOptionalFallback()
+                ? abandonIfReplaced(
+                        granted, FIELDS.get(side), Set.of(run.id()), run.info().startedAtMillis())
+                : granted;
+        return before.with(
+                FIELDS.get(side),
+                run.fence(),
+                new TrackedRun(run.info().node(), run.id(), byExec, /* closed= */ false));
+    }
+
+    /** Takes the end of a run. An abandoned run stays open, because its real result may still arrive. */
+    static Ledger ended(Ledger ledger, LastRun run) {
+        RunInfo.Failures failures = run.info().failures();
+        return failures.error().abandoned() && failures.runId().equals(run.id())
+                ? closeCancelled(ledger)
+                : close(ledger, tracked -> tracked.value().runId.equals(run.id()));
+    }
+
+    /** Closes the runs that an operator has revoked or cancelled before they were abandoned. */
+    static Ledger closeCancelled(Ledger ledger) {
+        return close(ledger, run -> {
+            boolean revoked = ledger.last().ownerToken().isEmpty() && ledger.fence() == run.fence() + 1;
+            boolean cancelled =
+                    !run.value().byExec && Cancellation.by(ledger, run.fence()).isPresent();
+            return (revoked || cancelled) && !AbandonedRun.covers(ledger, run.fence());
+        });
+    }
+
+    private static Ledger close(Ledger ledger, Predicate<Tagged<TrackedRun>> which) {
+        Ledger result = ledger;
+        for (LedgerField<TrackedRun> field : FIELDS) {
+            Optional<Tagged<TrackedRun>> open = open(ledger, field).filter(which);
+            if (open.isPresent()) {
+                TrackedRun run = open.get().value();
+                result = result.with(
+                        field, open.get().fence(), new TrackedRun(run.node, run.runId, run.byExec, /* closed= */ true));
+            }
+        }
+        return result;
+    }
+
+    static boolean isClosed(Ledger ledger, String runId) {
+        return FIELDS.stream()
+                .flatMap(field -> ledger.get(field).stream())
+                .anyMatch(run -> run.value().closed && run.value().runId.equals(runId));
+    }
+
+    /**
+     * Abandons the runs without an end that a later run has replaced.
+     *
+     * @param alive the ids of the runs that hold a lock
+     */
+    static Ledger abandonReplaced(Ledger ledger, Set<String> alive, long atMillis) {
+        Ledger result = ledger;
+        for (LedgerField<TrackedRun> field : FIELDS) {
+            result = abandonIfReplaced(result, field, alive, atMillis);
+        }
+        return result;
+    }
+
+    private static Ledger abandonIfReplaced(
+            Ledger ledger, LedgerField<TrackedRun> field, Set<String> alive, long atMillis) {
+        return open(ledger, field)
+                .filter(run -> run.fence() < ledger.fence() && !AbandonedRun.covers(ledger, run.fence()))
+                .filter(run -> !alive.contains(run.value().runId) && !isClosed(ledger, run.value().runId))
+                .map(run -> AbandonedRun.recordReplaced(ledger, run.fence(), run.value(), atMillis))
+                .orElse(ledger);
+    }
+
+    private static Optional<Tagged<TrackedRun>> open(Ledger ledger, LedgerField<TrackedRun> field) {
+        return ledger.get(field).filter(run -> !run.value().closed);
+    }
+
+    private JsonObject toJson() {
+        return JsonObject.of("node", node, "run", runId, "exec", byExec, "closed", closed);
+    }
+
+    private static TrackedRun fromJson(JsonObject json) {
+        return new TrackedRun(
+                json.getString("node", ""),
+                json.getString("run", ""),
+                json.getBoolean("exec"),
+                json.getBoolean("closed"));
+    }
+}

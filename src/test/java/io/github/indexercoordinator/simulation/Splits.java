@@ -1,0 +1,168 @@
+package io.github.indexercoordinator.simulation;
+
+import static io.github.indexercoordinator.simulation.World.MS;
+
+import io.github.indexercoordinator.lock.AbandonedRun;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks what nodes do about a run whose store they cannot reach. Each seed has one scripted fault. */
+final class Splits {
+    /** Longer than a race that waits for the timeouts of a store that is down. */
+    private static final long SLACK = 2000 * MS;
+
+    private final World world;
+    private final List<Server> servers;
+    private final List<Node> nodes;
+    private final Checker checker;
+    private final Findings findings;
+    private final Node holder;
+    private final Node other;
+
+    /** The store that the holder keeps and the other nodes lose. */
+    private final Server kept;
+
+    private int triggers;
+
+    Splits(World world, List<Server> servers, List<Node> nodes, Checker checker, Findings findings) {
+        this.world = world;
+        this.servers = servers;
+        this.nodes = nodes;
+        this.checker = checker;
+        this.findings = findings;
+        holder = nodes.get(1);
+        other = nodes.get(2);
+        kept = servers.get(world.random.nextInt(servers.size()));
+    }
+
+    void run() {
+        checker.fault();
+        nodes.forEach(node -> node.runLength = node == holder ? Fleet.SPAN : 100 * MS);
+        pass(Fleet.TTL + world.upTo(Fleet.TTL));
+        switch (world.random.nextInt(4)) {
+            case 0 -> storesFailInTurn();
+            case 1 -> ordinaryFallback();
+            case 2 -> runDies();
+            default -> runSucceeds();
+        }
+    }
+
+    private void storesFailInTurn() {
+        startOnFewestStores(world.chance(0.3) ? () -> holder.exec("a") : () -> trigger(holder, "a"));
+        // Without an event, the other nodes see the run at their next poll.
+        pass((kept.announces ? 0 : Fleet.TTL) + world.upTo(2 * Fleet.TTL));
+        nodes.forEach(node -> cut(node, kept));
+        pass(world.upTo(Fleet.TTL));
+        trigger(other, world.chance(0.5) ? "a" : "b");
+        pass(3 * Fleet.TTL + 2 * SLACK);
+        check(checker.commands().skip(1).allMatch(next -> next.startedAt >= first().endedAt), "known run ignored");
+        check(first().works() || !othersCanRun() || checker.commands().count() > 1, "endless wait for a known run");
+    }
+
+    private void ordinaryFallback() {
+        holder.runLength = 2 * SLACK;
+        trigger(holder, "a");
+        pass(SLACK);
+        nodes.forEach(node -> cut(node, kept));
+        pass(SLACK + 2 * Fleet.TIMEOUT);
+        trigger(other, world.chance(0.5) ? "a" : "b");
+        pass(SLACK);
+        check(!othersCanRun() || checker.commands().count() > 1, "fallback delayed");
+    }
+
+    private void runDies() {
+        cutOthers();
+        startOnFewestStores(() -> trigger(holder, "a"));
+        holder.die();
+        pass(Fleet.TTL);
+        runAgain(other);
+        heal();
+        check(
+                abandoned()
+                        .filter(run -> first().token.endsWith(run.runId()) && !run.unknown())
+                        .isPresent(),
+                "interruption hidden");
+    }
+
+    private void runSucceeds() {
+        holder.runLength = 2 * SLACK;
+        trigger(holder, "a");
+        pass(SLACK);
+        cutOthers();
+        cutHolder(1);
+        pass(Fleet.TTL + SLACK);
+        check(abandoned().isEmpty(), "no wait for a result");
+        pass(2 * Fleet.TTL);
+        check(!othersCanRun() || abandoned().filter(AbandonedRun::unknown).isPresent(), "result not called unknown");
+        holder.runLength = 100 * MS;
+        runAgain(holder);
+        runAgain(other);
+        holder.die();
+        heal();
+        check(abandoned().isEmpty(), "interruption invented");
+    }
+
+    private void startOnFewestStores(Runnable start) {
+        cutHolder(holder.fleet.required() ? servers.size() : holder.stores().quorum());
+        start.run();
+        pass(SLACK);
+    }
+
+    private void runAgain(Node node) {
+        for (int i = world.random.nextInt(4); i > 0; i--) {
+            trigger(node, "a");
+            pass(2 * SLACK);
+        }
+    }
+
+    private boolean othersCanRun() {
+        return servers.size() > 1 && (!holder.fleet.required() || kept.announces);
+    }
+
+    private void cutHolder(int storesLeft) {
+        servers.stream().filter(server -> server != kept).skip(storesLeft - 1).forEach(server -> cut(holder, server));
+    }
+
+    private void cutOthers() {
+        nodes.stream().filter(node -> node != holder).forEach(node -> cut(node, kept));
+    }
+
+    private void cut(Node node, Server server) {
+        node.link(server).cutUntil = Long.MAX_VALUE;
+        node.unsubscribed(server);
+    }
+
+    private void heal() {
+        nodes.forEach(node -> node.links.forEach(link -> link.cutUntil = 0));
+        pass(2 * Fleet.TTL);
+    }
+
+    /** What the other node would report now. */
+    private Optional<AbandonedRun> abandoned() {
+        Future<LockStatus> status = new LockOperations(other.stores()).status("a");
+        pass(2 * Fleet.TIMEOUT);
+        return Optional.ofNullable(status.result()).flatMap(lock -> AbandonedRun.newest(lock.ledger()));
+    }
+
+    private Command first() {
+        return checker.commands().findFirst().orElseThrow();
+    }
+
+    private void trigger(Node node, String job) {
+        node.trigger(new Asked(job, "t" + triggers++), false);
+    }
+
+    private void pass(long time) {
+        world.after(time, () -> {});
+        world.run(world.now() + time);
+    }
+
+    private void check(boolean holds, String fault) {
+        if (!holds) {
+            findings.note("FAULT " + fault);
+        }
+    }
+}
