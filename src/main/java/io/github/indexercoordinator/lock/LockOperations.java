@@ -288,8 +288,8 @@ public record LockOperations(LockStores stores) {
     }
 
     /**
-     * Frees those of these locks that exactly this token holds, as their expiry would: no ledger changes. The caller must
-     * have proof that the owner's work has ended. Never fails.
+     * Frees those of these locks that exactly this token holds, as their expiry would: no ledger changes. The caller
+     * must have proof that the owner's work has ended. Never fails.
      *
      * @param names the job's own lock, followed by the locks that are held with it
      * @return whether every store has confirmed that the token holds none of them any more

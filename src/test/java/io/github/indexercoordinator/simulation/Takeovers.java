@@ -5,7 +5,7 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks when an interrupted run is repeated. Random faults overlap too much for a time limit, so each seed has one. */
+/** Checks when an interrupted run is repeated. Each seed has one scripted fault, so that the time is known. */
 final class Takeovers {
     /** Covers jitter, a reconnect, and the timeouts of a store that is down. It is shorter than the recovery time. */
     private static final long SLACK = 1300 * MS;

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,6 +152,17 @@ final class ResolutionsTest {
 
         assertThat(report.isUnknown(open.key()) || report.resolutions().apply(open) == Resolution.UNKNOWN)
                 .isTrue();
+    }
+
+    @Test
+    void aSecondOutageResolvesNoMissedRun() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        Problem.Key missed = stored("missed-run", "price").key();
+        assertThat(fleet.report().isResolved(missed)).isTrue();
+
+        fleet.otherStores.add(new StoreStatus("mysql", true, Optional.empty(), Optional.of("connection refused")));
+
+        assertThat(fleet.report().isResolved(missed)).isFalse();
     }
 
     /** The fleet has the store redis and the job price, and no record of any run. */

@@ -28,6 +28,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds snapshots of a fleet with one job, {@code price}, for tests of the health rules. */
 final class SnapshotBuilder {
@@ -47,6 +49,7 @@ final class SnapshotBuilder {
     Optional<Expectation> expectation = Optional.empty();
     Optional<String> storeError = Optional.empty();
     final Map<String, String> unreadStores = new HashMap<>();
+    final List<StoreStatus> otherStores = new ArrayList<>();
     SharedLocks sharedLocks = SharedLocks.UNKNOWN;
     UnaryOperator<Ledger> ledgerChange = UnaryOperator.identity();
 
@@ -150,7 +153,10 @@ final class SnapshotBuilder {
                 NOW,
                 configuration,
                 "",
-                List.of(new StoreStatus("redis", false, Optional.empty(), storeError)),
+                Stream.concat(
+                                Stream.of(new StoreStatus("redis", false, Optional.empty(), storeError)),
+                                otherStores.stream())
+                        .toList(),
                 List.of(storeError.isEmpty() ? status : JobStatus.unread(job, ledger)),
                 sharedLocks,
                 Optional.of(members).filter(known -> storeError.isEmpty()),

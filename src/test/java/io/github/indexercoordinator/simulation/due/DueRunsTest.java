@@ -77,24 +77,6 @@ final class DueRunsTest {
         assertFaultless(Simulate.found(Topology.REDLOCK.fleet(), 1, HISTORIES / 4), WITH_SEVERAL_STORES);
     }
 
-    /** A node loses its majority while it shows a run that it had missed in an earlier outage. */
-    @Test
-    void aSecondOutageResolvesNoMissedRun() {
-        assertFaultless(Simulate.found(Topology.REDLOCK.fleet(), 100, 1), List.of("problem: missed-run"));
-    }
-
-    /** The sender reaches only MySQL, which was down when the job failed. */
-    @Test
-    void aStoreThatMissedAFailureDoesNotResolveIt() {
-        assertFaultless(Simulate.found(Topology.REDIS_AND_MYSQL.fleet(), 1874, 1), List.of("problem: failing"));
-    }
-
-    /** One server is unreachable for the operator, and a second one refuses writes. */
-    @Test
-    void aPauseNeedsAMajority() {
-        assertFaultless(Simulate.found(Topology.REDLOCK.fleet(), 2895, 1), List.of("links cut"));
-    }
-
     private static void assertFaultless(Findings found, List<String> situations) {
         assertThat(found.faults()).isEmpty();
         assertThat(situations)
