@@ -61,7 +61,6 @@ public record AbandonedRun(
 
     /** Whether no later run replaces it. A run that was queued already does not: nobody had seen the interruption. */
     public boolean isOpenIn(Ledger ledger) {
-
         return AtMostOnce.lastFailureWasAbandoned(ledger)
                 || (nextWasQueued && startBeforeLast(ledger) <= startedAtMillis);
     }
@@ -94,7 +93,14 @@ public record AbandonedRun(
                 /* nextWasQueued= */ true,
                 run.byExec(),
                 /* unknown= */ true);
-        return ledger.with(FIELD, fence, Optional.of(abandoned));
+        return ledger.withNewest(FIELD, fence, Optional.of(abandoned));
+    }
+
+    /** Whether the record was about a later run than this one, and has been withdrawn. */
+    static boolean isWithdrawnAfter(Ledger ledger, long fence) {
+        return ledger.get(FIELD)
+                .filter(run -> run.fence() > fence && run.value().isEmpty())
+                .isPresent();
     }
 
     private static long startBeforeLast(Ledger ledger) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -13,8 +14,9 @@ import java.util.stream.Stream;
  * split may know nothing of the other side's. Each side therefore has its own field, as do the runs on all stores.
  *
  * @param closed whether it needs no report, because it has completed, was cancelled or never started
+ * @param reported whether it has been recorded as an {@link AbandonedRun}
  */
-record TrackedRun(String node, String runId, boolean byExec, boolean closed) {
+record TrackedRun(String node, String runId, boolean byExec, boolean closed, boolean reported) {
     /** Field 0 is for grants in all stores. The others are chosen by the first store that is missing. */
     private static final List<LedgerField<TrackedRun>> FIELDS = Stream.of(0, 1, 2, 3)
             .map(side -> new LedgerField<>("tracked:" + side, TrackedRun::toJson, TrackedRun::fromJson))
@@ -38,14 +40,14 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed) {
         return before.with(
                 FIELDS.get(side),
                 run.fence(),
-                new TrackedRun(run.info().node(), run.id(), byExec, /* closed= */ false));
+                new TrackedRun(run.info().node(), run.id(), byExec, /* closed= */ false, /* reported= */ false));
     }
 
     /** Takes the end of a run. An abandoned run stays open, because its real result may still arrive. */
     static Ledger ended(Ledger ledger, LastRun run) {
         RunInfo.Failures failures = run.info().failures();
         return failures.error().abandoned() && failures.runId().equals(run.id())
-                ? closeCancelled(ledger)
+                ? markReported(closeCancelled(ledger), run.id())
                 : close(ledger, tracked -> tracked.value().runId.equals(run.id()));
     }
 
@@ -60,13 +62,27 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed) {
     }
 
     private static Ledger close(Ledger ledger, Predicate<Tagged<TrackedRun>> which) {
+        return update(
+                ledger,
+                which,
+                run -> new TrackedRun(run.node, run.runId, run.byExec, /* closed= */ true, run.reported));
+    }
+
+    /** If two copies differ, the closed one wins the merge, because its JSON sorts later. */
+    private static Ledger markReported(Ledger ledger, String runId) {
+        return update(
+                ledger,
+                run -> run.value().runId.equals(runId),
+                run -> new TrackedRun(run.node, run.runId, run.byExec, run.closed, /* reported= */ true));
+    }
+
+    private static Ledger update(Ledger ledger, Predicate<Tagged<TrackedRun>> which, UnaryOperator<TrackedRun> change) {
         Ledger result = ledger;
         for (LedgerField<TrackedRun> field : FIELDS) {
             Optional<Tagged<TrackedRun>> open = open(ledger, field).filter(which);
             if (open.isPresent()) {
-                TrackedRun run = open.get().value();
                 result = result.with(
-                        field, open.get().fence(), new TrackedRun(run.node, run.runId, run.byExec, /* closed= */ true));
+                        field, open.get().fence(), change.apply(open.get().value()));
             }
         }
         return result;
@@ -94,9 +110,12 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed) {
     private static Ledger abandonIfReplaced(
             Ledger ledger, LedgerField<TrackedRun> field, Set<String> alive, long atMillis) {
         return open(ledger, field)
-                .filter(run -> run.fence() < ledger.fence() && !AbandonedRun.covers(ledger, run.fence()))
+                .filter(run -> run.fence() < ledger.fence() && !run.value().reported)
+                .filter(run ->
+                        !AbandonedRun.covers(ledger, run.fence()) || AbandonedRun.isWithdrawnAfter(ledger, run.fence()))
                 .filter(run -> !alive.contains(run.value().runId) && !isClosed(ledger, run.value().runId))
-                .map(run -> AbandonedRun.recordReplaced(ledger, run.fence(), run.value(), atMillis))
+                .map(run -> markReported(
+                        AbandonedRun.recordReplaced(ledger, run.fence(), run.value(), atMillis), run.value().runId))
                 .orElse(ledger);
     }
 
@@ -105,7 +124,7 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed) {
     }
 
     private JsonObject toJson() {
-        return JsonObject.of("node", node, "run", runId, "exec", byExec, "closed", closed);
+        return JsonObject.of("node", node, "run", runId, "exec", byExec, "closed", closed, "reported", reported);
     }
 
     private static TrackedRun fromJson(JsonObject json) {
@@ -113,6 +132,7 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed) {
                 json.getString("node", ""),
                 json.getString("run", ""),
                 json.getBoolean("exec"),
-                json.getBoolean("closed"));
+                json.getBoolean("closed"),
+                json.getBoolean("reported"));
     }
 }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.rules;
 import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Interruptions;
 import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -49,11 +50,14 @@ final class InterruptedRule extends JobRule {
         String what = run.unknown()
                 ? " has an unknown result on " + run.node() + ", because a lock store was unreachable,"
                 : " was interrupted on " + run.node();
-        return Problem.critical(
-                        kind(),
-                        job.name(),
-                        job.name() + what + " and is not repeated (" + cause + ")",
-                        "Check what run " + run.runId() + " completed. To run the job again: " + rerun)
+        boolean alive = job.lock()
+                .holder()
+                .filter(holder -> OwnerToken.runId(holder.ownerToken()).equals(run.runId()))
+                .isPresent();
+        String remedy = run.unknown() && alive
+                ? "Run " + run.runId() + " still holds its lock. Wait for its result before you run the job again"
+                : "Check what run " + run.runId() + " completed. To run the job again: " + rerun;
+        return Problem.critical(kind(), job.name(), job.name() + what + " and is not repeated (" + cause + ")", remedy)
                 .withSince(run.at())
                 .withRun(run.runId());
     }

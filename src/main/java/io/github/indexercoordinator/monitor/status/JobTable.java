@@ -136,6 +136,9 @@ final class JobTable {
         String exec = kind == RunKind.EXEC ? "exec " : "";
         if (outcome.isRecorded()) {
             Instant end = run.instant("endedAt").orElse(Instant.EPOCH);
+            if (outcome.equals(RunOutcome.INTERRUPTED) && !end.isAfter(start)) { // Its real end is unknown.
+                return exec + result(job, outcome) + where + ", started " + ago(start);
+            }
             return exec + result(job, outcome) + (outcome.succeeded() ? "" : where) + " " + ago(end) + ", took "
                     + TimeText.fine(run.millis("durationMs").orElse(Duration.between(start, end)));
         }

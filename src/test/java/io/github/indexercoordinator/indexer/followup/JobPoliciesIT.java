@@ -73,6 +73,7 @@ final class JobPoliciesIT {
                 "the run is abandoned",
                 () -> site.node("web1").lastLines(50).toString().contains("reason=given-up"));
         expect(0, "mail was interrupted on web2", "status");
+        expect(0, "on web2, started ", "status");
         assertThat(runs("report")).containsExactly("web1");
     }
 
