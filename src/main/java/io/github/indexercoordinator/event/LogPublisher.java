@@ -41,7 +41,11 @@ public final class LogPublisher implements EventPublisher {
 
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
-        LoggingEventBuilder line = log.atLevel(level(event));
+        Level level = level(event);
+        if (!log.isEnabledForLevel(level)) {
+            return;
+        }
+        LoggingEventBuilder line = log.atLevel(level);
         JsonObject fields = json.write(event);
         if (fields.getValue("holderOwner") != null && fields.getValue("holder") == null) {
             fields.put("holder", "foreign");

@@ -92,9 +92,13 @@ public final class RecentEvents implements EventPublisher {
 
     /** Adds an event that Redis delivered, unless it is already known. */
     public void addReceived(JsonObject event) {
-        if (event.getValue("event") instanceof String) {
+        if (event.getValue("event") instanceof String && !isKnown(EncodedEvent.identity(event, event::encode))) {
             add(EncodedEvent.of(event), false);
         }
+    }
+
+    private synchronized boolean isKnown(String identity) {
+        return isOwnByIdentity.containsKey(identity);
     }
 
     public List<EventEntry> oldestFirst() {

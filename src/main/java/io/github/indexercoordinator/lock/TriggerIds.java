@@ -2,12 +2,13 @@ package io.github.indexercoordinator.lock;
 
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Limits a ledger to its newest trigger ids. The fencing token that an id wants gives its age, except that all ids
@@ -47,20 +48,30 @@ final class TriggerIds {
 
     /** The ids to keep, given the fields of their ledger. */
     static Map<String, Long> newest(Map<String, Long> ids, Map<String, LedgerField.Stored> fields) {
-        return ids.size() <= MAX
-                ? ids
-                : newestKeys(ids, orderIn(fields)).stream().collect(Collectors.toMap(key -> key, ids::get));
+        if (ids.size() <= MAX) {
+            return ids;
+        }
+        Map<String, Long> kept = new HashMap<>(ids);
+        Comparator<Map.Entry<String, Long>> age = oldestFirst(orderIn(fields));
+        while (kept.size() > MAX) { // Usually one id too many, which needs no sort.
+            kept.remove(Collections.min(kept.entrySet(), age).getKey());
+        }
+        return kept;
     }
 
     /** Oldest first. */
     private static List<String> newestKeys(Map<String, Long> ids, List<String> order) {
         return ids.entrySet().stream()
-                .sorted(Map.Entry.<String, Long>comparingByValue()
-                        .thenComparingInt(id -> order.lastIndexOf(abbreviated(id.getKey())))
-                        .thenComparing(Map.Entry.comparingByKey()))
+                .sorted(oldestFirst(order))
                 .skip(Math.max(0, ids.size() - MAX))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private static Comparator<Map.Entry<String, Long>> oldestFirst(List<String> order) {
+        return Map.Entry.<String, Long>comparingByValue()
+                .thenComparingInt(id -> order.lastIndexOf(abbreviated(id.getKey())))
+                .thenComparing(Map.Entry.comparingByKey());
     }
 
     private static List<String> orderIn(Map<String, LedgerField.Stored> fields) {

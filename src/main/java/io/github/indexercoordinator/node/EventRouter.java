@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
@@ -33,8 +34,12 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -52,6 +57,7 @@ final class EventRouter implements EventPublisher {
     private final Subscribers subscribers;
     private final List<RedisPublisher> redisPublishers = new ArrayList<>();
     private final EventPublisher destinations;
+    private volatile Map<String, List<String>> jobsByLock;
 
     /** The parts of a node that react to events. */
     record Subscribers(
@@ -75,6 +81,8 @@ final class EventRouter implements EventPublisher {
         this.live = live;
         this.history = history;
         this.subscribers = subscribers;
+        jobsByLock = jobsByLock(live.current());
+        live.onChange(next -> jobsByLock = jobsByLock(next));
         destinations = new FanOutPublisher(destinations(json, redis));
 
         var unused = history.recent().subscribe(this::forwardToEmbedder);
@@ -158,19 +166,30 @@ final class EventRouter implements EventPublisher {
         history.recent().addReceived(message);
         parsed.ifPresent(event -> {
             subscribers.monitor().observe(event);
+            subscribers.metrics().successes().observe(event);
             subscribers.followUps().onEvent(event);
             if (event instanceof CoordinatorEvent.Queued || event instanceof CoordinatorEvent.LockRevoked) {
                 IndexerVerticle.heard(vertx.eventBus(), event.indexer().orElseThrow(), message);
             }
         });
-        subscribers.metrics().successes().heard(message);
+
         if (message.getValue("locks") instanceof JsonArray locks) {
             // A deployment also holds back the jobs that were added after its start.
             boolean deployment = RunKind.of(RunKind.sourceIn(message)) == RunKind.DEPLOYMENT;
-            live.jobs().values().stream()
-                    .filter(job -> deployment || job.lockNames().stream().anyMatch(locks::contains))
-                    .forEach(job -> IndexerVerticle.heard(vertx.eventBus(), job.id(), message));
+            Set<String> concerned = new HashSet<>(deployment ? live.jobs().keySet() : Set.of());
+            locks.forEach(lock -> concerned.addAll(jobsByLock.getOrDefault(String.valueOf(lock), List.of())));
+            concerned.forEach(job -> IndexerVerticle.heard(vertx.eventBus(), job, message));
         }
+    }
+
+    private static Map<String, List<String>> jobsByLock(Configuration configuration) {
+        Map<String, List<String>> jobs = new HashMap<>();
+        for (IndexerSettings job : configuration.indexers().values()) {
+            job.lockNames()
+                    .forEach(lock -> jobs.computeIfAbsent(lock, first -> new ArrayList<>())
+                            .add(job.id()));
+        }
+        return jobs;
     }
 
     /** Reports to the jobs that a connection was down, so they cannot rely on having received every event. */

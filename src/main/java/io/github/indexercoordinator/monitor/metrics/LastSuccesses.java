@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.metrics;
 
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventReader;
 import io.micrometer.core.instrument.Gauge;
@@ -56,10 +57,17 @@ public final class LastSuccesses {
 
     /** Some node has told an event; only that a run succeeded matters. */
     public void heard(JsonObject event) {
-        EventReader.read(event, Released.class)
-                .filter(end -> end.succeeded() && end.run().kind().countsAsResult())
-                .filter(end -> end.at().isAfter(Instant.EPOCH))
-                .ifPresent(end -> succeeded(end.indexerId(), end.at()));
+        EventReader.read(event, Released.class).ifPresent(this::observe);
+    }
+
+    /** The same for an event that is already parsed. */
+    public void observe(CoordinatorEvent event) {
+        if (event instanceof Released end
+                && end.succeeded()
+                && end.run().kind().countsAsResult()
+                && end.at().isAfter(Instant.EPOCH)) {
+            succeeded(end.indexerId(), end.at());
+        }
     }
 
     /** Those of which no success is known. */

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,9 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     /** A short run ends within this time, and then needs no output file. A killed node loses this much output. */
     private static final Duration WRITE_DELAY = Duration.ofMillis(100);
 
+    /** Replacing a file costs more than all appends of a run, so a job that runs more often skips some copies. */
+    private static final Duration COPY_INTERVAL = Duration.ofSeconds(1);
+
     private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     /** The most runs that wait for the disk after their end, and the most whose fault is remembered. */
@@ -66,9 +71,14 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     private final AtomicInteger backlog = new AtomicInteger();
     private final AtomicLong sequence = new AtomicLong();
     private final Map<String, Recording> recordings = new ConcurrentHashMap<>();
+    /** The jobs whose newest run was copied within the interval. Only the writer uses this and the next. */
+    private final Set<RunDirectory> copied = new HashSet<>();
+
+    private final Map<RunDirectory, Recording> awaitingCopy = new HashMap<>();
     private final Map<String, String> faults = new LinkedHashMap<>();
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
     private final AtomicReference<@Nullable CompletableFuture<Void>> nextFlush = new AtomicReference<>();
+    private final AtomicBoolean writeQueued = new AtomicBoolean();
     private final AtomicBoolean failing = new AtomicBoolean();
 
     /**
@@ -143,7 +153,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
                     run.runId(),
                     RecordLine.EVENT,
                     json.write(event).encode()));
-            var unused = flush();
+            writeSoon();
         }
     }
 
@@ -154,7 +164,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
             return;
         }
         if (recording.buffer.add(line)) {
-            var unused = flush();
+            writeSoon();
         } else if (writeScheduled.compareAndSet(false, true)) {
             var unused = writer.schedule(
                     () -> {
@@ -190,7 +200,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
             if (recording.ended.compareAndSet(false, true)) {
                 backlog.incrementAndGet();
             }
-            var unused = flush();
+            writeSoon();
         }
     }
 
@@ -204,9 +214,25 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         writer.execute(() -> {
             nextFlush.set(null);
             writeAll();
+            writeCopies();
             requested.complete(null);
         });
         return requested;
+    }
+
+    private void writeSoon() {
+        if (writeQueued.compareAndSet(false, true)) {
+            writer.execute(() -> {
+                writeQueued.set(false);
+                writeAll();
+            });
+        }
+    }
+
+    private void writeCopies() {
+        List<Recording> due = List.copyOf(awaitingCopy.values());
+        awaitingCopy.clear();
+        due.forEach(Recording::copy);
     }
 
     private void writeAll() {
@@ -272,6 +298,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         private final OutputWriter output;
         private final List<RecordLine> lines = new ArrayList<>();
         private boolean faulty;
+        private boolean inCopy;
 
         Recording(String id, RunDirectory directory) {
             this.id = id;
@@ -294,7 +321,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
             }
             record(Stream.generate(events::poll).takeWhile(Objects::nonNull).toList());
             if (lines.size() > recorded) {
-                attempt(() -> files.keepAs(directory, RunDirectory.NEWEST_RUN, lines));
+                copyOrDefer();
             }
             if (over) {
                 finish();
@@ -308,6 +335,31 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
                     .takeWhile(Optional::isPresent)
                     .flatMap(Optional::stream)
                     .forEachOrdered(block -> attempt(() -> output.write(block, finalSize)));
+        }
+
+        /** Readers prefer the copy, so a run that is in it is always kept up to date. */
+        private void copyOrDefer() {
+            if (inCopy || !copied.contains(directory)) {
+                copy();
+            } else {
+                awaitingCopy.put(directory, this);
+                files.retention().pin(directory, RunDirectory.NEWEST_RUN, id);
+            }
+        }
+
+        private void copy() {
+            if (copied.isEmpty()) {
+                var unused = writer.schedule(
+                        () -> {
+                            copied.clear();
+                            writeCopies();
+                        },
+                        COPY_INTERVAL.toMillis(),
+                        TimeUnit.MILLISECONDS);
+            }
+            copied.add(directory);
+            inCopy = true;
+            attempt(() -> files.keepAs(directory, RunDirectory.NEWEST_RUN, lines));
         }
 
         private void summarize() {

@@ -388,4 +388,23 @@ final class DiskHistoryTest {
         node.assertMissing(node.run("price", 3), "output.maxSize is 0");
         assertThat(files()).isEmpty();
     }
+
+    @Test
+    void runsInQuickSuccessionAreAllStoredAndTheLastOneOutlastsItsSegment() {
+        Node node = new Node();
+        List<SampleRun> all = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            all.add(node.begin("price", "succeeded", "http", 1));
+            node.recorder.publish(all.get(i).released(), false);
+        }
+        node.recorder.close().toCompletableFuture().join();
+        Node restarted = new Node();
+        assertThat(restarted.runsOf(Optional.of("price"))).hasSize(20);
+
+        now = now.plus(KEEP).plusSeconds(60);
+        restarted.sweep();
+
+        assertThat(restarted.runsOf(Optional.of("price"))).hasSize(1);
+        restarted.assertWhole(all.get(19), 1);
+    }
 }
