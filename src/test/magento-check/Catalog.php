@@ -59,7 +59,8 @@ final class Catalog
         }
         $this->all = $this->simple + $parents;
         $this->categories = array_keys($this->pairs('SELECT entity_id, 1 FROM {catalog_category_entity}'
-            . ' WHERE level > 1', 10));
+            . ' WHERE level > 1 AND entity_id NOT IN'
+            . " (SELECT entity_id FROM {catalog_category_entity_varchar} WHERE value LIKE 'Probe %')", 10));
         $this->websites = array_keys($this->pairs('SELECT website_id, 1 FROM {store_website} WHERE website_id', 2));
         $this->rules = array_keys($this->pairs('SELECT rule_id, 1 FROM {catalogrule}'));
         if (count($parents) < self::FAMILIES || count($this->websites) < 2 || !$this->rules) {

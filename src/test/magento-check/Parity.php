@@ -51,6 +51,8 @@ final class Parity
         }
         $passed = $this->report('stock corrections', $this->checkStockCorrections()) && $passed;
         $passed = $this->report('extension job', $this->checkExtensionJob()) && $passed;
+        $stored = $this->shop->sql("SELECT flag_data FROM {flag} WHERE flag_code = 'indexer_coordinator_report'");
+        $passed = $this->report('in-memory caches', json_decode($stored[0]['flag_data'])->unclearableCaches) && $passed;
         $this->nodes->stop();
         return $passed;
     }

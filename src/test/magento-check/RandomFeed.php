@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
+use Closure;
 use RuntimeException;
 
 /** Applies the same random changes under Magento's cron and under indexCron, and compares each with a clean rebuild. */
@@ -11,16 +12,19 @@ final class RandomFeed
 {
     private const CHANGES = 1000;
     private const PARTS = 4;
-    private const SCRIPT = __DIR__ . '/change-catalog.php';
 
     private SearchEngine $search;
     private string $restartMysql;
     private string $seed;
+    private BulkChanges $bulk;
+    /** Called repeatedly while changes are being made. */
+    private ?Closure $tick = null;
 
     public function __construct(private TestShop $shop, private Nodes $nodes)
     {
         $this->search = new SearchEngine($shop);
         $this->seed = getenv('SEED') ?: '1';
+        $this->bulk = new BulkChanges($shop, $this->seed, $this->php(...));
         $this->restartMysql = getenv('RESTART_MYSQL')
             ?: throw new RuntimeException("Set RESTART_MYSQL to a command that restarts the shop's MySQL server.");
     }
@@ -28,9 +32,30 @@ final class RandomFeed
     public function run(): bool
     {
         $this->shop->configure(['probe/job/schedule' => '']);
-        $wrong = $this->underIndexCron();
-        $this->underCron();
-        return $wrong === 0;
+        $parts = explode(',', getenv('FEEDS') ?: 'bulk,single,cron-bulk,cron-single');
+        return !array_sum(array_map(fn (string $part): ?int => match ($part) {
+            'bulk' => $this->bulkUnderIndexCron(),
+            'single' => $this->underIndexCron(),
+            'cron-bulk' => $this->underCron($part, $this->resetBulk(...), $this->bulk->apply(...)),
+            'cron-single' => $this->underCron(
+                $part,
+                $this->reset(...),
+                fn () => array_map($this->feed(...), range(0, self::PARTS - 1))
+            ),
+        }, $parts));
+    }
+
+    private function bulkUnderIndexCron(): int
+    {
+        $this->resetBulk();
+        $this->nodes->start();
+        $this->nodes->trigger('index_cron', '--wait');
+        // A killed import is first examined after a minute.
+        $examined = time() + 90;
+        $this->bulk->apply();
+        Process::await('the killed import', fn (): bool => time() >= $examined && $this->shop->isSettled());
+        $this->stopWhenSettled();
+        return $this->compare('bulk', 'indexCron');
     }
 
     private function underIndexCron(): int
@@ -38,13 +63,15 @@ final class RandomFeed
         $this->reset();
         $this->nodes->start();
         touch(TestShop::WORK . '/price.hang');
-        $this->feed(0, function (): void {
+        $this->tick = function (): void {
             if (!file_exists(TestShop::WORK . '/price.hang') && !file_exists(TestShop::WORK . '/killed')) {
                 touch(TestShop::WORK . '/killed');
                 $this->nodes->stopHolder(SIGKILL);
                 $this->nodes->start();
             }
-        });
+        };
+        $this->feed(0);
+        $this->tick = null;
         $this->feed(1);
         Process::run('sh', '-c', $this->restartMysql);
         $this->shop->connect();
@@ -55,6 +82,12 @@ final class RandomFeed
         } finally {
             $this->search->block(false);
         }
+        $this->stopWhenSettled();
+        return $this->compare('single', 'indexCron, with a killed node, a MySQL restart and a blocked search index');
+    }
+
+    private function stopWhenSettled(): void
+    {
         // Nothing is triggered by hand: the nodes must catch up, and resolve their problems, by themselves.
         Process::await('indexCron', fn (): bool => $this->shop->isSettled() && $this->nodes->areHealthy());
         Process::await('the late changes', function (): bool {
@@ -62,63 +95,96 @@ final class RandomFeed
             return $this->shop->isSettled() && $this->nodes->areIdle();
         });
         $this->nodes->stop();
-        return $this->compare('indexCron, with a killed node, a MySQL restart and a blocked search index');
     }
 
-    private function underCron(): void
+    private function underCron(string $part, callable $reset, callable $change): void
     {
-        $this->reset();
+        $reset();
         $next = time() + 60;
-        foreach (range(0, self::PARTS - 1) as $part) {
-            $this->feed($part, function () use (&$next): void {
-                if (time() >= $next) {
-                    $next += 60;
-                    $this->shop->cron();
-                }
-            });
-        }
+        $this->tick = function () use (&$next): void {
+            if (time() >= $next) {
+                $next += 60;
+                $this->shop->cron();
+            }
+        };
+        $change();
+        $this->tick = null;
         Process::await('cron', function (): bool {
             $this->shop->cron();
             return $this->shop->isSettled();
         });
-        $this->compare("Magento's cron, without faults");
+        $this->compare($part, "Magento's cron");
     }
 
     private function reset(): void
     {
         $this->shop->reset();
-        Process::run(PHP_BINARY, self::SCRIPT);
+        Process::run(PHP_BINARY, __DIR__ . '/change-catalog.php');
         $this->shop->rebuild();
     }
 
-    private function feed(int $part, ?callable $tick = null): void
+    private function resetBulk(): void
     {
-        $count = intdiv(self::CHANGES, self::PARTS);
-        $feed = new Process('changes.log', PHP_BINARY, self::SCRIPT, "$this->seed.$part", "$count");
-        while (($exitCode = $feed->exitCode()) === null) {
-            $tick && $tick();
-            usleep(200000);
-        }
-        if ($exitCode !== 0) {
+        Process::run(PHP_BINARY, __DIR__ . '/change-catalog.php');
+        $this->bulk->reset();
+        // Magento rebuilds some indexes before those that they read.
+        $this->shop->rebuild();
+        $this->shop->rebuild();
+    }
+
+    private function feed(int $part): void
+    {
+        if ($this->php('change-catalog.php', "$this->seed.$part", (string) intdiv(self::CHANGES, self::PARTS)) !== 0) {
             throw new RuntimeException('A change has failed; see ' . TestShop::WORK . '/changes.log');
         }
     }
 
-    /** Returns the number of products whose rows or documents differ from those of a clean rebuild. */
-    private function compare(string $name): int
+    private function php(string $script, string ...$arguments): int
     {
-        $incremental = [...$this->shop->indexRows(), ...$this->search->rows()];
+        $process = new Process('changes.log', PHP_BINARY, __DIR__ . "/$script", ...$arguments);
+        while (($exitCode = $process->exitCode()) === null) {
+            $this->tick?->__invoke();
+            usleep(200000);
+        }
+        return $exitCode;
+    }
+
+    /** @return list<string> each with its product's SKU, and without the unused rows that the manual lists */
+    private function rows(): array
+    {
+        $skus = array_column($this->shop->sql('SELECT * FROM {catalog_product_entity}'), 'sku', 'entity_id');
+        $existing = array_flip($skus);
+        $days = $this->shop->sql('SELECT * FROM {catalog_product_index_website}');
+        $today = array_column($days, 'website_date', 'website_id');
+        $rows = [];
+        foreach ([...$this->shop->indexRows(), ...$this->search->rows()] as $line) {
+            $row = json_decode(strstr($line, ' '), true);
+            $id = $row['entity_id'] ?? $row['product_id'] ?? null;
+            $sku = $id === null ? $row['sku'] : $skus[$id] ?? "#$id";
+            $isLeftOver = !isset($existing[$sku]) && preg_match('/^\w*(_stock_|_index_price)/', $line);
+            $isOtherDay = isset($row['rule_date']) && $row['rule_date'] !== $today[$row['website_id']];
+            $isLikeNoRow = isset($row['is_salable']) && !$row['is_salable'] && !(float) $row['quantity'];
+            if (!$isLeftOver && !$isOtherDay && !$isLikeNoRow) {
+                $rows[] = "$sku\t$line";
+            }
+        }
+        return $rows;
+    }
+
+    /** Returns the number of products whose rows or documents differ from those of a clean rebuild. */
+    private function compare(string $part, string $name): int
+    {
+        $incremental = $this->rows();
         $this->shop->rebuild();
-        $rebuilt = [...$this->shop->indexRows(), ...$this->search->rows()];
+        $rebuilt = $this->rows();
         $differences = [
             ...preg_filter('/^/', 'stale: ', array_diff($incremental, $rebuilt)),
             ...preg_filter('/^/', 'missing: ', array_diff($rebuilt, $incremental)),
         ];
-        preg_match_all('/^.*?"(?:entity_id|product_id|sku)":([^,]+)/m', implode("\n", $differences), $products);
-        $wrong = count(array_unique($products[1]));
-        $file = TestShop::WORK . '/differences-' . strtok($name, ",'");
+        $wrong = count(array_unique(preg_replace('/^\w+: |\t.*/', '', $differences)));
+        $file = TestShop::WORK . "/differences-$part";
         file_put_contents($file, implode("\n", $differences));
-        printf("%s: %d products differ from a clean rebuild%s\n", $name, $wrong, $differences ? "; see $file" : '');
-        return $differences ? max(1, $wrong) : 0;
+        echo "$part: $name: $wrong products differ from a clean rebuild", $wrong ? "; see $file\n" : "\n";
+        return $wrong;
     }
 }

@@ -47,9 +47,11 @@ final class TestShop
     /** @param string $pageCaches comma-separated addresses */
     public function prepare(string $pageCaches): void
     {
+        $installed = @file_get_contents('app/code/IndexerCoordinator/Probe/etc/di.xml');
+        $isCurrent = $installed === file_get_contents(__DIR__ . '/Probe/etc/di.xml');
         Process::run('mkdir', '-p', 'app/code/IndexerCoordinator');
         Process::run('cp', '-r', __DIR__ . '/Probe', 'app/code/IndexerCoordinator');
-        if (empty((require 'app/etc/config.php')['modules']['IndexerCoordinator_Probe'])) {
+        if (!$isCurrent || empty((require 'app/etc/config.php')['modules']['IndexerCoordinator_Probe'])) {
             $this->magento('module:enable', 'IndexerCoordinator_Probe');
             $this->magento('setup:upgrade');
             $this->magento('setup:di:compile');
@@ -85,7 +87,8 @@ final class TestShop
         $this->sql("DELETE FROM {flag} WHERE flag_code LIKE 'indexer_coordinator_%'");
         $this->sql("UPDATE {mview_state} SET status = 'idle'");
         $this->sql("UPDATE {indexer_state} SET status = 'invalid'");
-        $this->magento('indexer:reindex');
+        // Unlike cron, indexer:reindex ignores the time zones of websites.
+        $this->runCronJobs('indexer_reindex_all_invalid');
         $this->cron();
         $this->runCronJobs('indexer_clean_all_changelogs');
     }

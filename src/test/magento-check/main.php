@@ -5,7 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Check;
 
 // Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER CHECK
-$checks = ['Parity', 'Latency', 'Overlap', 'RandomFeed', 'RebuildCost'];
+$checks = ['Parity', 'Latency', 'Overlap', 'RandomFeed', 'RebuildCost', 'BulkChanges', 'Families', 'SecondStock'];
 foreach (['Process', 'TestShop', 'PurgeLog', 'Varnish', 'SearchEngine', 'Nodes', 'Writers', ...$checks] as $class) {
     require __DIR__ . "/$class.php";
 }

@@ -29,6 +29,7 @@ class Faults
             match (pathinfo($file, PATHINFO_EXTENSION)) {
                 'kill' => posix_kill(getmypid(), SIGKILL),
                 'hang' => sleep(600),
+                'pause' => sleep(30),
                 default => throw new RuntimeException('injected failure'),
             };
         }

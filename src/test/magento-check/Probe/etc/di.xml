@@ -7,4 +7,7 @@
     <type name="Magento\Framework\Mview\Processor">
         <plugin name="probe_processor" type="IndexerCoordinator\Probe\ProcessorPlugin" sortOrder="-1"/>
     </type>
+    <type name="Magento\CatalogImportExport\Model\Import\Product\Option">
+        <plugin name="probe_import_faults" type="IndexerCoordinator\Probe\ImportFaults"/>
+    </type>
 </config>
