@@ -4,6 +4,8 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron;
 
+use Magento\Framework\Module\Manager as Modules;
+use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsContext;
 use Magento\Framework\ObjectManagerInterface;
 use ReflectionProperty;
 
@@ -16,6 +18,7 @@ use ReflectionProperty;
 final class CatalogCaches
 {
     private const RULE_PLUGINS = 'Magento\CatalogRuleConfigurable\Plugin\CatalogRule\Model';
+    private const SINCE_2_4_7 = 'Magento\Inventory\Model\GetStockItemData\IsProductAssignedToStockCacheStorage';
 
     /** By class, the properties that hold such data. */
     private const CACHES = [
@@ -25,7 +28,7 @@ final class CatalogCaches
         'Magento\CatalogInventory\Model\StockRegistryStorage' => ['stockItems', 'stockStatuses'],
         self::RULE_PLUGINS . '\ConfigurableProductsProvider' => ['productIds'],
         self::RULE_PLUGINS . '\Rule\ConfigurableProductHandler' => ['childrenProducts'],
-        'Magento\Inventory\Model\GetStockItemData\IsProductAssignedToStockCacheStorage' => ['cachedItemData'],
+        self::SINCE_2_4_7 => ['cachedItemData'],
         'Magento\InventoryCatalog\Model\Cache\LegacyStockStatusStorage' => ['storage'],
         'Magento\InventoryCatalog\Model\Cache\ProductIdsBySkusStorage' => ['storage'],
         'Magento\InventoryCatalog\Model\Cache\ProductSkusByIdsStorage' => ['storage'],
@@ -42,6 +45,22 @@ final class CatalogCaches
                 self::reset($cache, $class, $properties);
             }
         }
+    }
+
+    /** @return list<string> the caches of enabled modules that this shop has renamed or removed */
+    public static function unclearable(ObjectManagerInterface $objects): array
+    {
+        $unclearable = [];
+        foreach (self::CACHES as $class => $properties) {
+            $isExpected = $objects->get(Modules::class)->isEnabled('Magento_' . explode('\\', $class)[1])
+                && ($class !== self::SINCE_2_4_7 || class_exists(IdsContext::class));
+            foreach ($isExpected ? $properties : [] as $name) {
+                if (!property_exists($class, $name)) {
+                    $unclearable[] = "$class::\$$name";
+                }
+            }
+        }
+        return $unclearable;
     }
 
     /** @param list<string> $properties */

@@ -57,7 +57,16 @@ final class Database
      */
     public function value(string $sql, array $values): string
     {
-        return (string) ($this->resource->getConnection()->fetchCol($this->withTables($sql), $values)[0] ?? '');
+        return (string) ($this->column($sql, $values)[0] ?? '');
+    }
+
+    /**
+     * @param list<int|string> $values
+     * @return list<mixed>
+     */
+    public function column(string $sql, array $values): array
+    {
+        return $this->resource->getConnection()->fetchCol($this->withTables($sql), $values);
     }
 
     /** @param list<array<string, mixed>> $rows all with the same columns */

@@ -47,17 +47,45 @@ final class SearchDocuments
 
     /**
      * @param list<int> $products
+     * @return list<int> those that lack a document in some store; all of them if the search engine does not answer
+     */
+    public function missing(array $products): array
+    {
+        $client = SearchWrites::checkedClient($this->shop);
+        $missing = [];
+        try {
+            $stores = $this->shop->database->ids('SELECT store_id FROM {store} WHERE store_id > 0 AND is_active');
+            foreach ($client === null ? [] : $stores as $store) {
+                $missing += array_diff_key(...$this->expectedAndStored($client, $store, $products));
+            }
+        } catch (Throwable) {
+            return $products;
+        }
+        return Ids::common($products, array_keys($missing));
+    }
+
+    /**
+     * @param list<int> $products
      * @return list<int>
      */
     private function outdatedIn(SearchWrites $client, int $store, array $products): array
+    {
+        [$expected, $stored] = $this->expectedAndStored($client, $store, $products);
+        $differs = fn (int $id): bool => self::words($stored[$id] ?? []) != self::words($expected[$id] ?? []);
+        return array_values(array_filter($products, $differs));
+    }
+
+    /**
+     * @param list<int> $products
+     * @return array{array<int, array<string, mixed>>, array<int, array<string, mixed>>} documents by product
+     */
+    private function expectedAndStored(SearchWrites $client, int $store, array $products): array
     {
         $objects = $this->shop->objects;
         $index = $objects->get(IndexNameResolver::class)->getIndexNameForAlias($store, 'product');
         $stored = $client->read($index, $products);
         $data = iterator_to_array($objects->get(SearchData::class)->rebuildStoreIndex($store, $products));
-        $expected = $objects->get(SearchAdapter::class)->prepareDocsPerStore($data, $store);
-        $differs = fn (int $id): bool => self::words($stored[$id] ?? []) != self::words($expected[$id] ?? []);
-        return array_values(array_filter($products, $differs));
+        return [$objects->get(SearchAdapter::class)->prepareDocsPerStore($data, $store), $stored];
     }
 
     /**

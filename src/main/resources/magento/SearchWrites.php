@@ -22,7 +22,10 @@ final class SearchWrites
     /** The private or public methods through which Magento's clients reach their library. */
     private const LIBRARY_GETTERS = ['getOpenSearchClient', 'getElasticsearchClient'];
 
-    private function __construct(private object $client)
+    /** Errors with status 400 that concern the whole index, and end when an administrator acts. */
+    private const INDEX_FAULTS = '/^index_closed_exception|^\w+: (Limit of |Validation Failed.* shards open)/';
+
+    private function __construct(private object $client, private RejectedProducts $rejected)
     {
     }
 
@@ -44,7 +47,8 @@ final class SearchWrites
         if (!$adapter instanceof SearchAdapter) {
             return null;
         }
-        $wrap = fn (object $client): self => $client instanceof self ? $client : new self($client);
+        $rejected = new RejectedProducts($shop);
+        $wrap = fn (object $client): self => $client instanceof self ? $client : new self($client, $rejected);
         $checked = Closure::bind(fn () => $this->client = $wrap($this->client), $adapter, SearchAdapter::class)();
         return $checked->library() === null ? null : $checked;
     }
@@ -76,8 +80,15 @@ final class SearchWrites
     {
         $library = $this->library();
         $result = $library === null ? $this->client->bulkQuery($query) : $library()->bulk($query);
+        $reasons = [];
         foreach (($result['errors'] ?? false) ? $result['items'] : [] as $actions) {
-            self::judge(current($actions));
+            $item = current($actions);
+            if (isset($item['error'])) {
+                $reasons[(int) $item['_id']] = self::judge($item);
+            }
+        }
+        if ($reasons) {
+            $this->rejected->add($reasons);
         }
         return $result;
     }
@@ -101,18 +112,22 @@ final class SearchWrites
         return $getter ? Closure::bind(fn () => $this->$getter(), $this->client, $owner->name) : null;
     }
 
-    /** @param array<string, mixed> $item the result for one document */
-    private static function judge(array $item): void
+    /**
+     * @param array<string, mixed> $item the result for a rejected document
+     * @return string the reason, if the fault lies in that document
+     */
+    private static function judge(array $item): string
     {
-        if (!isset($item['error'])) {
-            return;
+        $causes = [];
+        for ($error = $item['error']; $error !== null; $error = $error['caused_by'] ?? null) {
+            $causes[] = ($error['type'] ?? '') . ': ' . ($error['reason'] ?? '');
         }
-        $type = $item['error']['type'] ?? '';
-        $reason = "$type: " . ($item['error']['reason'] ?? '');
         // A document that does not fit the mapping would be rejected again, and must not block the others.
-        if ($item['status'] !== 400 || $type === 'index_closed_exception') {
+        if ($item['status'] !== 400 || preg_grep(self::INDEX_FAULTS, $causes)) {
+            $reason = implode('; ', $causes);
             throw new RuntimeException("The search engine rejected a write with status {$item['status']} ($reason).");
         }
-        echo "catalogsearch_fulltext: product {$item['_id']} is missing from {$item['_index']} ($reason)\n";
+        echo "catalogsearch_fulltext: product {$item['_id']} is missing from {$item['_index']} ($causes[0])\n";
+        return $causes[0];
     }
 }

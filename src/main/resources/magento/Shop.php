@@ -169,4 +169,10 @@ final class Shop
         }
         return implode(': ', array_unique($messages));
     }
+
+    /** Prepares a message for a record. A record is JSON, and an error can quote binary data. */
+    public static function printable(string $message, int $maxBytes): string
+    {
+        return preg_replace('/[^ -~]+/', ' ', substr($message, 0, $maxBytes));
+    }
 }

@@ -25,6 +25,8 @@ final class ShopReport
             'fingerprint' => md5(serialize($declarations)),
             'customWalkers' => ChangelogWalk::viewsOfExtensions($this->shop),
             'searchChecked' => SearchWrites::check($this->shop),
+            'unclearableCaches' => CatalogCaches::unclearable($this->shop->objects),
+            'fileCache' => ini_get('opcache.enable') && ini_get('opcache.enable_cli') && ini_get('opcache.file_cache'),
             'nextJob' => (new ExtensionJobs($this->shop))->nextDue(),
         ];
         if ($report !== $this->shop->database->flag(self::FLAG)) {

@@ -14,21 +14,29 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
  */
 final class ViewDependencies
 {
+    public const PRICE = 'catalog_product_price';
+    public const SEARCH = 'catalogsearch_fulltext';
+    /** The views that read the links, stock or options of a product. */
+    public const PRODUCT_VIEWS = [...self::STOCKS, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH];
+
     private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
     private const RULES = 'catalogrule_product';
-    private const PRICE = 'catalog_product_price';
-    private const SEARCH = 'catalogsearch_fulltext';
-    /** By source, the dependent that misses some of its changes: those of tier prices, and of websites. */
-    private const UNSUBSCRIBED = [self::PRICE => self::SEARCH, self::CATEGORIES => self::RULES];
+    private const ATTRIBUTES = 'catalog_product_attribute';
+    /** By source, the dependents that miss some of its changes: tier prices, websites, and moved categories. */
+    private const UNSUBSCRIBED = [
+        self::PRICE => [self::SEARCH],
+        self::CATEGORIES => [self::RULES],
+        Products::CATEGORY_TREE => [self::RULES, self::SEARCH],
+    ];
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
 
     /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
     private array $sources = [
-        self::RULES => [self::CATEGORIES, Products::INVENTORY],
+        self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
         self::PRICE => [...self::STOCKS, self::RULES],
-        self::SEARCH => [Products::INVENTORY],
+        self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
     ];
 
     private Products $products;
@@ -76,8 +84,28 @@ final class ViewDependencies
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
-                $isCopied = (self::UNSUBSCRIBED[$queue->id] ?? null) === $id;
+                $isCopied = in_array($id, self::UNSUBSCRIBED[$queue->id] ?? [], true);
                 $this->requeue($dependent, $products, $isCopied ? $products : $stale);
+            }
+        }
+        // A deletion fires only the triggers of the product table, which the price view has.
+        if ($queue->id === self::PRICE && $deleted = $this->products->deleted($products)) {
+            (new RemovedLinks($this->shop->database))->suspect();
+            $this->changed($deleted, [self::CATEGORIES, self::ATTRIBUTES]);
+        }
+    }
+
+    /**
+     * Writes the changelog rows that a trigger would have written. Like those, they count towards whenBehind.
+     *
+     * @param list<int> $products
+     * @param list<string> $views
+     */
+    public function changed(array $products, array $views): void
+    {
+        foreach (array_intersect_key($this->queues, array_flip($views)) as $id => $queue) {
+            if ($products && $queue->log->exists()) {
+                $queue->log->append($this->products->entitiesIn($id, $products));
             }
         }
     }

@@ -46,6 +46,7 @@ final class ViewsRun
     public function run(): bool
     {
         $this->journal->recover($this->queues, $this->dependencies);
+        $queued = !$this->scheduled || (new UnloggedChanges($this->shop, $this->dependencies))->queue();
         $postponed = $this->postponed();
         $this->updateWithRetries(array_diff_key($this->queues, $postponed));
         if ($this->scheduled && $postponed) {
@@ -59,8 +60,9 @@ final class ViewsRun
             // Called for its plugins only. With a view, it would delete late rows along with the processed ones.
             SelectedViews::select([]);
             $this->shop->runJob(Shop::CLEAN_CHANGELOGS, time());
+            (new RejectedProducts($this->shop))->review();
         }
-        return !$this->reportOverdue();
+        return !$this->reportOverdue() && $queued;
     }
 
     /** @return array<string, ViewQueue> */
@@ -113,9 +115,7 @@ final class ViewsRun
         $this->blocked[$queue->id] = true;
         $since = $queue->record->postponedSince ??= $this->shop->now();
         if ($error !== null && $this->shop->now() - $since >= self::MAX_FAILURE) {
-            // The record is JSON, and a database error can quote binary data.
-            $message = substr(Shop::describe($error), 0, self::MAX_ERROR_BYTES);
-            $queue->record->lastingError = preg_replace('/[^ -~]+/', ' ', $message);
+            $queue->record->lastingError = Shop::printable(Shop::describe($error), self::MAX_ERROR_BYTES);
         }
         $reason = $error === null ? 'another transaction holds a lock' : 'it has failed';
         echo "$queue->id: postponed to the next scheduled run, because $reason\n";

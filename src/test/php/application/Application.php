@@ -82,6 +82,10 @@ final class Application
             'FlagManager' => $this->storage->flags(),
             'Monolog' => $this->storage->logger(),
             'DateTime' => new Stub(gmtTimestamp: fn () => (int) Storage::setting('time') ?: time()),
+            'TimezoneInterface' => new Stub(scopeTimeStamp: fn ($store) => strtotime(
+                (Storage::setting("day-$store") ?: '2030-01-01') . ' UTC'
+            )),
+            'Manager' => new Stub(isEnabled: fn ($module) => $module === Storage::setting('module')),
             'CacheContext' => $this->cache->context(),
             'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->cleaner(),
             'ChangeLogBatchWalker' => new Walker($this->storage),

@@ -21,6 +21,8 @@ final class Indexing
     private const STOREFRONT = [
         'catalogrule_product' => ['view_id' => 'catalogrule_product'],
         'catalog_product_category' => ['view_id' => 'catalog_product_category'],
+        'catalog_category_product' => ['view_id' => 'catalog_category_product'],
+        'catalog_product_attribute' => ['view_id' => 'catalog_product_attribute'],
         'inventory' => ['view_id' => 'inventory'],
         self::SEARCH => ['view_id' => self::SEARCH, 'dependencies' => ['catalog_product_price']],
     ];

@@ -3,12 +3,15 @@ CREATE TABLE m2_catalogsearch_fulltext_cl LIKE m2_catalog_product_price_cl;
 CREATE TABLE m2_catalogrule_product_cl LIKE m2_catalog_product_price_cl;
 CREATE TABLE m2_catalog_product_category_cl LIKE m2_catalog_product_price_cl;
 CREATE TABLE m2_inventory_cl LIKE m2_catalog_product_price_cl;
+CREATE TABLE m2_catalog_category_product_cl LIKE m2_catalog_product_price_cl;
+CREATE TABLE m2_catalog_product_attribute_cl LIKE m2_catalog_product_price_cl;
 UPDATE m2_mview_state SET mode = 'enabled' WHERE view_id IN
-  ('catalogsearch_fulltext', 'catalogrule_product', 'catalog_product_category', 'inventory');
+  ('catalogsearch_fulltext', 'catalogrule_product', 'catalog_product_category', 'inventory',
+   'catalog_category_product', 'catalog_product_attribute');
 INSERT INTO m2_store_website VALUES (2, 'website2');
 INSERT INTO m2_catalog_product_website SELECT entity_id, 2 FROM m2_catalog_product_entity;
 INSERT INTO m2_price_ws1 SELECT entity_id, 2 FROM m2_catalog_product_entity;
-INSERT INTO m2_store VALUES (2, 2);
+INSERT INTO m2_store VALUES (2, 2, 1);
 CREATE TABLE m2_inventory_stock_sales_channel SELECT 'website' AS type, code, website_id AS stock_id FROM m2_store_website;
 CREATE TABLE m2_inventory_source_item SELECT entity_id + 500 AS source_item_id, sku FROM m2_catalog_product_entity;
 CREATE TABLE m2_inventory_stock_2 SELECT sku, 1 AS is_salable FROM m2_catalog_product_entity;

@@ -25,8 +25,9 @@ class SearchClient
         return new Stub(mget: self::documents(...), bulk: function (array $query): array {
             $item = ['_id' => $query['id'], '_index' => 'products_v1', 'status' => 200];
             if ($query['id'] === 1 && Storage::setting('search') !== '') {
-                [$status, $type] = explode(' ', Storage::setting('search'));
-                $item = ['status' => (int) $status, 'error' => ['type' => $type, 'reason' => 'injected']] + $item;
+                [$status, $type, $cause] = explode(' ', Storage::setting('search'), 3) + [2 => 'none'];
+                $error = ['type' => $type, 'reason' => 'injected', 'caused_by' => ['type' => 'x', 'reason' => $cause]];
+                $item = ['status' => (int) $status, 'error' => $error] + $item;
             } else {
                 Storage::trace("document {$query['id']}");
             }

@@ -77,8 +77,12 @@ public final class MagentoModule {
     /** An edition and its version, with a name such as {@code Magento Open Source 2.4.8-p1}. */
     public record Version(String name, boolean tested) {}
 
-    /** Where the shop's extensions limit what {@code indexCron} can guarantee. */
-    public record Extensions(List<String> viewsWithOwnWalker, boolean searchWritesChecked) {}
+    /** Where the shop's code and PHP settings limit what {@code indexCron} can guarantee. */
+    public record Extensions(
+            List<String> viewsWithOwnWalker,
+            boolean searchWritesChecked,
+            List<String> unclearableCaches,
+            boolean watchLacksFileCache) {}
 
     /** The shop's indexes, for {@code reindex}. Each future fails if Magento's database is unreachable. */
     public interface Indexes {
@@ -185,10 +189,19 @@ public final class MagentoModule {
 
     /** What the last scheduled run of {@code index_cron} found; empty if that is unknown. Never fails. */
     public Future<Optional<Extensions>> readExtensions() {
+        boolean watches = configuration
+                .get()
+                .magento()
+                .filter(shop -> !shop.watch().isZero())
+                .isPresent();
         return database.filter(shop -> jobs().indexCron().isPresent())
                 .map(ShopReport::read)
                 .orElseGet(() -> Future.succeededFuture(Optional.empty()))
-                .map(report -> report.map(known -> new Extensions(known.customWalkers(), known.searchChecked())))
+                .map(report -> report.map(known -> new Extensions(
+                        known.customWalkers(),
+                        known.searchChecked(),
+                        known.unclearableCaches(),
+                        watches && !known.fileCache())))
                 .otherwise(Optional.empty());
     }
 
@@ -233,7 +246,11 @@ public final class MagentoModule {
                 trigger -> intake.submit(new ParsedTriggers(List.of(trigger), List.of()), trigger.source())
                         .map(decisions -> decisions.get(0));
         ShopMonitor monitor = new ShopMonitor(this::jobs, database, triggers, fleetProblems, clock);
-        for (ProblemKind kind : List.of(ProblemKind.MAGENTO_SETUP, ProblemKind.INDEX_INVALID, ProblemKind.VIEW_STUCK)) {
+        for (ProblemKind kind : List.of(
+                ProblemKind.MAGENTO_SETUP,
+                ProblemKind.INDEX_INVALID,
+                ProblemKind.VIEW_STUCK,
+                ProblemKind.SEARCH_REJECTED)) {
             problems.register(kind, () -> monitor.problems().map(found -> ofKind(kind, found)));
         }
         CronMonitor cron = new CronMonitor(

@@ -263,4 +263,18 @@ final class IndexCronIT {
             assertThat(deploy.exitCode()).as(deploy.err()).isZero();
         }
     }
+
+    @Test
+    void rejectedProductIsAProblemThatNamesIt() throws Exception {
+        shop.addStorefront();
+        shop.set("search", "400 mapper_parsing_exception");
+        shop.set("document-1", "missing");
+        shop.change("catalogsearch_fulltext", 1);
+        Node node = start("web1");
+        node.request(CRON, "minute");
+        eventually(
+                "the product is reported",
+                () -> node.http("GET", "/api/status").body().contains("search-rejected"));
+        assertThat(node.http("GET", "/api/status").body()).contains("rejected them: sku-1 (mapper_parsing_exception");
+    }
 }

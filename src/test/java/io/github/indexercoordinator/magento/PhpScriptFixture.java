@@ -126,9 +126,11 @@ abstract class PhpScriptFixture {
 
     /** What the last scheduled run has stored for {@code doctor}. */
     JsonObject report() throws Exception {
+        // The database client doubles each backslash.
         return new JsonObject(shop.database()
                 .ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%report'")
-                .get(0));
+                .get(0)
+                .replace("\\\\", "\\"));
     }
 
     /** The entities that view updates have indexed so far, in that order. */

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,7 +108,15 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {BLOCKED, "403 cluster_block_exception", "400 index_closed_exception", "down"})
+    @ValueSource(
+            strings = {
+                BLOCKED,
+                "403 cluster_block_exception",
+                "400 index_closed_exception",
+                "400 mapper_parsing_exception Limit of total fields [1000] has been exceeded",
+                "400 validation_exception Validation Failed: 1: this cluster has [9]/[9] maximum shards open;",
+                "down"
+            })
     void rejectedWriteKeepsItsRows(String rejection) throws Exception {
         shop.set("search", rejection);
         shop.change(SEARCH, 1);
@@ -197,5 +206,33 @@ final class StorefrontIT extends PhpScriptFixture {
         shop.set("search", "");
         scheduledRun();
         assertThat(shop.trace()).contains("document 1");
+    }
+
+    @Test
+    void rejectedProductIsListedUntilSearchHasIt() throws Exception {
+        String list = "SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%rejected'";
+        shop.set("search", "400 mapper_parsing_exception");
+        shop.setStatus(SEARCH, "invalid");
+        run(0, PhpScript.REINDEX_INVALID, SEARCH);
+        for (String document : List.of("missing", "unreadable")) {
+            shop.set("document-1", document);
+            scheduledRun();
+            assertThat(shop.database().ask(list)).singleElement().asString().contains("sku-1", "mapper_parsing");
+        }
+
+        shop.set("document-1", "");
+        scheduledRun();
+        assertThat(shop.database().ask(list)).isEmpty();
+    }
+
+    @Test
+    void renamedCachesOfEnabledModulesAreReported() throws Exception {
+        shop.set("module", "Magento_Catalog");
+        scheduledRun();
+        assertThat(report().getJsonArray("unclearableCaches"))
+                .containsExactly(
+                        "Magento\\Catalog\\Model\\CategoryRepository::$instances",
+                        "Magento\\Catalog\\Model\\ProductRepository::$instances",
+                        "Magento\\Catalog\\Model\\ProductRepository::$instancesById");
     }
 }

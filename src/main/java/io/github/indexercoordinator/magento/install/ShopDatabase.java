@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.magento.install;
 
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -69,5 +71,11 @@ public record ShopDatabase(
             throw new IllegalArgumentException("invalid Magento table name: " + name);
         }
         return "`" + prefix + name + "`";
+    }
+
+    /** Reads a record that the PHP programs keep in Magento's {@code flag} table. Fails if it is unreadable. */
+    public Future<Optional<JsonObject>> readFlag(String name) {
+        return ask("SELECT flag_data FROM %s WHERE flag_code = 'indexer_coordinator_%s'".formatted(table("flag"), name))
+                .map(rows -> rows.stream().findFirst().map(row -> new JsonObject(row.getString(0))));
     }
 }

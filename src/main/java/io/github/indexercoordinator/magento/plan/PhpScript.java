@@ -21,11 +21,11 @@ public enum PhpScript {
             "ExtensionJobs ShopReport PredictedTags WalkerTables PurgeJournal SelectedViews CompleteBatches VersionSet"
                     + " ChangelogTable ViewRecord ViewQueue ViewDependencies RebuildCheckpoint CompletedRebuilds"
                     + " Ids Products Salability ChangelogWalk SearchWrites SearchDocuments BacklogLimits LockWaits"
-                    + " ViewUpdater ViewsRun"),
+                    + " RejectedProducts Imports RemovedLinks DatedPrices UnloggedChanges ViewUpdater ViewsRun"),
     BEFORE_REINDEX("before-reindex.php", "VersionSet ChangelogTable RebuildCheckpoint"),
     REINDEX_INVALID(
             "reindex-invalid.php",
-            "VersionSet ChangelogTable RebuildCheckpoint SearchWrites SelectedIndexers InvalidIndexes"),
+            "VersionSet ChangelogTable RebuildCheckpoint SearchWrites RejectedProducts SelectedIndexers InvalidIndexes"),
     EXTENSION_JOBS(IndexerSettings.EXTENSION_JOBS, "ExtensionJobs");
 
     private static final String BOOTSTRAP = "app/bootstrap.php";
@@ -46,7 +46,8 @@ public enum PhpScript {
     }
 
     private static String read(String file) {
-        return JarText.read("/magento/" + file).replace(HEADER, "");
+        // Linux limits an argument to 128 KiB, so the indentation is left out.
+        return JarText.read("/magento/" + file).replace(HEADER, "").replaceAll("(?m)^ +", "");
     }
 
     /**

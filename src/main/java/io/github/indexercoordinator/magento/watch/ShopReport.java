@@ -18,18 +18,20 @@ import java.util.stream.Collectors;
  * @param nextJob no extension job is due before this time; empty if the group has no such jobs
  * @param customWalkers the views whose walker an extension has changed
  * @param searchChecked false if a rejected search write may go unnoticed
+ * @param unclearableCaches the in-memory caches that the shop has renamed or removed
+ * @param fileCache whether PHP ran with OPcache's file cache
  */
 public record ShopReport(
         Set<String> indexers,
         String fingerprint,
         Optional<Instant> nextJob,
         List<String> customWalkers,
-        boolean searchChecked) {
+        boolean searchChecked,
+        List<String> unclearableCaches,
+        boolean fileCache) {
     /** Empty before the first run. Fails if the table or the record is unreadable. */
     public static Future<Optional<ShopReport>> read(ShopDatabase database) {
-        return database.ask("SELECT flag_data FROM %s WHERE flag_code = 'indexer_coordinator_report'"
-                        .formatted(database.table("flag")))
-                .map(rows -> rows.stream().findFirst().map(row -> parse(new JsonObject(row.getString(0)))));
+        return database.readFlag("report").map(flag -> flag.map(ShopReport::parse));
     }
 
     private static ShopReport parse(JsonObject json) {
@@ -37,10 +39,16 @@ public record ShopReport(
                 json.getJsonArray("indexers").stream().map(String::valueOf).collect(Collectors.toSet()),
                 json.getString("fingerprint", ""),
                 Optional.ofNullable(json.getLong("nextJob")).map(Instant::ofEpochSecond),
-                json.getJsonArray("customWalkers", JsonArray.of()).stream()
-                        .map(String::valueOf)
-                        .toList(),
-                json.getBoolean("searchChecked", true));
+                strings(json, "customWalkers"),
+                json.getBoolean("searchChecked", true),
+                strings(json, "unclearableCaches"),
+                json.getBoolean("fileCache", true));
+    }
+
+    private static List<String> strings(JsonObject json, String field) {
+        return json.getJsonArray(field, JsonArray.of()).stream()
+                .map(String::valueOf)
+                .toList();
     }
 
     boolean hasJobDue(Instant now) {

@@ -31,6 +31,7 @@ public enum ProblemKind {
     MAGENTO_SETUP,
     INDEX_INVALID,
     VIEW_STUCK,
+    SEARCH_REJECTED,
     MAGENTO_CRON,
     CONFIG_MISMATCH,
     RELOAD_FAILED,

@@ -66,7 +66,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                         ended,
                         job -> recoveredOrRemoved(job.settings().policy().ping().present()));
             // These are checked again in each round, but only while their subject exists.
-            case LONG_PAUSE, RESTORED_RUN, MAGENTO_SETUP, INDEX_INVALID, VIEW_STUCK ->
+            case LONG_PAUSE, RESTORED_RUN, MAGENTO_SETUP, INDEX_INVALID, VIEW_STUCK, SEARCH_REJECTED ->
                 recoveredOrRemoved(isConfigured(subject));
             case NODE_GONE,
                     OLD_NODE,

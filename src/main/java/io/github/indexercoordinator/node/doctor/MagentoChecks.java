@@ -39,6 +39,20 @@ public final class MagentoChecks {
                     "the check for rejected search writes is inactive, because an extension replaces the search engine or its client",
                     "rebuild catalogsearch_fulltext after the search engine has been full or overloaded"));
         }
+        if (!extensions.unclearableCaches().isEmpty()) {
+            findings.add(
+                    Finding.warning(
+                            SUBJECT,
+                            "cannot clear these in-memory caches, because the shop's code no longer has them under these names: "
+                                    + String.join(", ", extensions.unclearableCaches()),
+                            "a product that changes during a run may be indexed from old data; upgrade indexer-coordinator, or run reindex every night"));
+        }
+        if (extensions.watchLacksFileCache()) {
+            findings.add(Finding.warning(
+                    SUBJECT,
+                    "the last scheduled run of index_cron had no OPcache file cache, so changes take longer to be indexed",
+                    "set opcache.enable_cli and opcache.file_cache on every server (docs/magento.md)"));
+        }
         return findings;
     }
 }

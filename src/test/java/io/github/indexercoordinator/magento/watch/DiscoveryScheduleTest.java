@@ -15,7 +15,13 @@ final class DiscoveryScheduleTest {
 
     private boolean isDue(int second, String... reported) {
         Optional<ShopReport> report = Optional.of(new ShopReport(
-                Set.of(reported), String.join(",", reported), Optional.empty(), List.of(), /* searchChecked= */ true));
+                Set.of(reported),
+                String.join(",", reported),
+                Optional.empty(),
+                List.of(),
+                /* searchChecked= */ true,
+                List.of(),
+                /* fileCache= */ true));
         return schedule.isDue(report.filter(known -> reported.length > 0), Set.of("price"), START.plusSeconds(second));
     }
 

@@ -44,12 +44,19 @@ final class MagentoChecksTest {
 
     @Test
     void extensionsThatWeakenAGuaranteeAreNamed() {
-        assertThat(MagentoChecks.of(new Extensions(List.of(), /* searchWritesChecked= */ true)))
+        assertThat(MagentoChecks.of(new Extensions(
+                        List.of(), /* searchWritesChecked= */ true, List.of(), /* watchLacksFileCache= */ false)))
                 .isEmpty();
-        assertThat(MagentoChecks.of(new Extensions(List.of("feed"), /* searchWritesChecked= */ false)))
+        assertThat(MagentoChecks.of(new Extensions(
+                        List.of("feed"),
+                        /* searchWritesChecked= */ false,
+                        List.of("Repository::$instances"),
+                        /* watchLacksFileCache= */ true)))
                 .extracting(Finding::what)
                 .satisfiesExactly(
                         walker -> assertThat(walker).endsWith(": feed"),
-                        search -> assertThat(search).contains("inactive"));
+                        search -> assertThat(search).contains("inactive"),
+                        cache -> assertThat(cache).endsWith(": Repository::$instances"),
+                        opcache -> assertThat(opcache).contains("OPcache"));
     }
 }

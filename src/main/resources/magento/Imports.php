@@ -1,0 +1,126 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron;
+
+/**
+ * Finds the products of imports that have ended. An import writes links, stock and options after the attributes, into
+ * tables that most views have no trigger on.
+ *
+ * Magento stores a checked file in bunches of rows, marks them as processed at the end of the import, and deletes them
+ * when it checks the next file. A killed import looks like a running one, so unfinished bunches are examined too.
+ */
+final class Imports
+{
+    private const TABLE = 'importexport_importdata';
+    /** The age at which an unfinished bunch is first examined. This is repeated whenever its age has doubled. */
+    private const FIRST_EXAMINATION = 60;
+    /** From this age on, Magento deletes an unfinished bunch too. */
+    private const EXPIRY = 86400;
+
+    /** By table, a query for what an import writes after the attributes. */
+    private const LATE_WRITES = [
+        'catalog_product_relation' => '* FROM %s WHERE parent_id',
+        'catalog_product_super_link' => '* FROM %s WHERE parent_id',
+        'catalog_product_bundle_option' => '* FROM %s WHERE parent_id',
+        'catalog_product_bundle_selection' => '* FROM %s WHERE parent_product_id',
+        'downloadable_link_price' => '* FROM %s JOIN {downloadable_link} USING (link_id) WHERE product_id',
+        'cataloginventory_stock_item' => 'product_id, is_in_stock, manage_stock, backorders FROM %s WHERE product_id',
+        'catalog_product_option_price' => '* FROM {catalog_product_option} LEFT JOIN %s USING (option_id)'
+            . ' WHERE product_id',
+        'catalog_product_option_type_price' => '* FROM %s JOIN {catalog_product_option_type_value}'
+            . ' USING (option_type_id) JOIN {catalog_product_option} USING (option_id) WHERE product_id',
+    ];
+
+    private Products $products;
+
+    public function __construct(private Database $database, private int $now)
+    {
+        $this->products = new Products($database);
+    }
+
+    /** @param callable(list<int>): void $queue receives the products before they count as handled */
+    public function find(callable $queue): void
+    {
+        if (!$this->database->hasTable(self::TABLE)) {
+            return;
+        }
+        $counter = $this->counter();
+        $last = $this->database->flag('imports') + ['counter' => $counter, 'seen' => 0, 'open' => []];
+        $seen = $counter < $last['counter'] ? 0 : $last['seen'];
+        $sql = 'SELECT id, entity, is_processed, UNIX_TIMESTAMP(updated_at) AS time FROM {' . self::TABLE . '}'
+            . " WHERE id > $seen OR id IN (?)";
+        $bunches = array_column($this->database->rows($sql, array_keys($last['open'])), null, 'id');
+        $found = [$this->ofDeletedBunches($last, $counter, $bunches)];
+        $open = [];
+        // Imports of advanced prices and stock sources write only to tables that have triggers.
+        foreach (array_filter($bunches, fn (array $bunch) => $bunch['entity'] === 'catalog_product') as $id => $bunch) {
+            $time = (int) $bunch['time'];
+            $open[$id] = $last['open'][$id] ?? [
+                'checked' => $bunch['is_processed'] ? $last['time'] ?? $time : $time,
+                'age' => self::FIRST_EXAMINATION,
+                'digest' => '',
+            ];
+            if (!$bunch['is_processed']) {
+                [$found[], $open[$id]] = $this->examine($id, $open[$id]);
+            } elseif ($skus = $this->skus($id)) { // If it has just been deleted, it stays open for the next run.
+                $found[] = $this->products->withSkus($skus);
+                unset($open[$id]);
+            }
+        }
+        $queue(Ids::distinct(array_merge(...$found)));
+        $record = ['counter' => $counter, 'seen' => max([$seen, ...array_keys($bunches)]), 'open' => $open];
+        $this->database->setFlag('imports', $record + ['time' => $this->now]);
+    }
+
+    /** The highest id ever given to a bunch. MySQL caches the value in information_schema for a day. */
+    private function counter(): int
+    {
+        $definition = $this->database->rows('SHOW CREATE TABLE {' . self::TABLE . '}', [])[0]['Create Table'];
+        return preg_match('/ AUTO_INCREMENT=(\d+)/', $definition, $next) ? $next[1] - 1 : 0;
+    }
+
+    /**
+     * Without their SKUs, only the time of the last save identifies the products.
+     *
+     * @param array<string, mixed> $last the previous run's record
+     * @param array<int, mixed> $bunches the open and new bunches that still exist
+     * @return list<int>
+     */
+    private function ofDeletedBunches(array $last, int $counter, array $bunches): array
+    {
+        $new = array_filter(array_keys($bunches), fn (int $id): bool => $id > $last['counter'] && $id <= $counter);
+        $starts = count($new) === $counter - $last['counter'] ? [] : [$last['time']];
+        foreach (array_diff_key($last['open'], $bunches) as ['checked' => $checked]) {
+            $starts[] = $last['time'] - $checked < self::EXPIRY ? $checked : $last['time'];
+        }
+        return $starts ? $this->products->savedSince(min($starts)) : [];
+    }
+
+    /**
+     * @param array{checked: int, age: int, digest: string} $state
+     * @return array{list<int>, array<string, mixed>} the products if the import has advanced, and the new state
+     */
+    private function examine(int $bunch, array $state): array
+    {
+        $age = $this->now - $state['checked'];
+        if ($age < $state['age']) {
+            return [[], $state];
+        }
+        $products = $this->products->withSkus($this->skus($bunch), savedSince: $state['checked']);
+        $written = [$products];
+        foreach (array_filter(self::LATE_WRITES, $this->database->hasTable(...), ARRAY_FILTER_USE_KEY) as $in => $sql) {
+            $written[] = $this->database->rows(sprintf("SELECT $sql IN (?)", '{' . $in . '}'), $products);
+        }
+        $digest = md5(serialize($written));
+        return [$digest === $state['digest'] ? [] : $products, ['age' => 2 * $age, 'digest' => $digest] + $state];
+    }
+
+    /** @return list<string> */
+    private function skus(int $bunch): array
+    {
+        $rows = json_decode($this->database->value('SELECT data FROM {' . self::TABLE . '} WHERE id = ?', [$bunch]));
+        return array_map('strval', array_column((array) $rows, 'sku'));
+    }
+}

@@ -1,0 +1,54 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron;
+
+/**
+ * Finds the products that have lost a parent or a child. The database removes the links of a deleted product without
+ * firing a trigger, so only a comparison with earlier checksums shows who had them.
+ */
+final class RemovedLinks
+{
+    private const CHECKSUMS = 'links';
+    private const STATE = 'links_state';
+    /** Products whose ids are this far apart share a checksum, which keeps the record below 2 MB. */
+    private const BUCKETS = 100000;
+
+    public function __construct(private Database $database)
+    {
+    }
+
+    /** Makes the next find() compare the links. */
+    public function suspect(): void
+    {
+        $this->database->setFlag(self::STATE, ['due' => true] + $this->database->flag(self::STATE));
+    }
+
+    /** @param callable(list<int>): void $queue receives the products before they count as handled */
+    public function find(int $now, callable $queue): void
+    {
+        $state = $this->database->flag(self::STATE);
+        if (!($state['due'] ?? true)) {
+            return;
+        }
+        $products = new Products($this->database);
+        $links = $products->links();
+        $sql = 'SELECT id % ' . self::BUCKETS . " AS bucket, BIT_XOR(CRC32(MD5(CONCAT(id, '/', other)))) AS checksum"
+            . " FROM (SELECT entity_id AS id, child_id AS other FROM $links"
+            . " UNION ALL SELECT child_id, entity_id FROM $links) ends GROUP BY 1";
+        $new = array_map('intval', array_column($this->database->rows($sql, []), 'checksum', 'bucket'));
+        if (isset($state['time'])) {
+            $old = $this->database->flag(self::CHECKSUMS);
+            $changed = array_keys(array_diff_assoc($old, $new));
+            // A link that was added and removed between two comparisons shows only in the parent's time of saving.
+            $queue($this->database->ids(
+                'SELECT entity_id FROM {catalog_product_entity} WHERE entity_id % ' . self::BUCKETS . ' IN (?)'
+                    . " OR type_id IN ('configurable', 'bundle', 'grouped') AND " . Products::isSaved($state['time']),
+                $changed
+            ));
+        }
+        $this->database->setFlag(self::CHECKSUMS, $new);
+        $this->database->setFlag(self::STATE, ['due' => false, 'time' => $now]);
+    }
+}

@@ -1,0 +1,149 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes that fire no trigger reach the indexes too. Product 100 is the parent of product 1. */
+@Tag("slow")
+final class UnloggedChangesIT extends PhpScriptFixture {
+    private static final String RULES = "catalogrule_product";
+    private static final String ATTRIBUTES = "catalog_product_attribute";
+    private static final long START = 1_900_000_000;
+
+    @BeforeEach
+    void addStorefront() throws Exception {
+        shop.addStorefront();
+        sql("""
+                CREATE TABLE m2_importexport_importdata (id INT AUTO_INCREMENT PRIMARY KEY,
+                  entity VARCHAR(50), data TEXT, is_processed BOOL, updated_at TIMESTAMP NULL)""");
+        assertThat(pricedAt(0)).isEmpty();
+    }
+
+    @Test
+    void endedImportReachesEveryViewOnce() throws Exception {
+        check(100);
+        assertThat(pricedAt(1)).isEmpty();
+
+        sql("UPDATE m2_importexport_importdata SET is_processed = 1");
+        assertThat(pricedAt(2)).containsExactlyInAnyOrder(1, 100);
+        for (String view : List.of(STOCK, RULES, ATTRIBUTES, SEARCH)) {
+            assertThat(indexed(view)).as(view).containsExactlyInAnyOrder(1, 100);
+        }
+        assertThat(indexed("inventory")).contains(501);
+        assertThat(pricedAt(60)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void importIsFoundAfterItsRowsWereDeleted(boolean seenRunning) throws Exception {
+        check(7);
+        save(7);
+        if (seenRunning) {
+            assertThat(pricedAt(50)).isEmpty();
+        }
+        sql("DELETE FROM m2_importexport_importdata");
+        assertThat(pricedAt(60)).containsExactly(7);
+        assertThat(pricedAt(120)).isEmpty();
+    }
+
+    @Test
+    void unfinishedImportIsQueuedOnlyIfItHasAdvanced() throws Exception {
+        check(7);
+        assertThat(pricedAt(60)).as("only checked").isEmpty();
+        save(7);
+        assertThat(pricedAt(120)).containsExactly(7);
+        sql("INSERT INTO m2_catalog_product_relation VALUES (7, 8)");
+        assertThat(pricedAt(180)).as("not due").isEmpty();
+        assertThat(pricedAt(240)).containsExactlyInAnyOrder(7, 8);
+        assertThat(pricedAt(480)).as("killed").isEmpty();
+    }
+
+    @Test
+    void childThatAnImportHasReplacedIsIndexed() throws Exception {
+        check(100);
+        sql(
+                "UPDATE m2_catalog_product_relation SET child_id = 2; UPDATE m2_importexport_importdata SET is_processed = 1");
+        assertThat(pricedAt(60)).containsExactlyInAnyOrder(1, 2, 100);
+    }
+
+    @Test
+    void deletedProductLeavesTheIndexesAndItsParent() throws Exception {
+        sql("DELETE FROM m2_catalog_product_entity WHERE entity_id = 1; DELETE FROM m2_catalog_product_relation");
+        shop.change(PRICE, 1);
+        watchRun();
+        scheduledRun();
+        assertThat(indexed(PRICE)).containsExactly(1, 100);
+        assertThat(indexed(ATTRIBUTES)).containsExactly(1, 100);
+        assertThat(indexed("catalog_product_category")).containsExactly(1);
+        assertThat(pricedAt(60)).isEmpty();
+    }
+
+    @Test
+    void pricesThatDifferOnTheNewDayOfOneStoreReachSearch() throws Exception {
+        shop.set("day-2", "2030-01-02");
+        shop.change(PRICE, 9);
+        assertThat(run(1, PhpScript.UPDATE_VIEWS)).contains("dated prices: error");
+        assertThat(indexed(PRICE)).as("a failure blocks no view").containsExactly(9);
+
+        sql("""
+                CREATE TABLE m2_eav_attribute (attribute_id INT, attribute_code TEXT);
+                INSERT INTO m2_eav_attribute VALUES (1, 'special_from_date'), (2, 'special_to_date');
+                CREATE TABLE m2_catalog_product_entity_datetime (entity_id INT, attribute_id INT, value DATETIME);
+                INSERT INTO m2_catalog_product_entity_datetime VALUES
+                  (2, 1, '2030-01-01'), (3, 1, '2030-01-02'), (4, 2, '2030-01-01'), (5, 2, '2030-01-02');
+                CREATE TABLE m2_catalogrule_product_price
+                  (product_id INT, rule_date DATE, rule_price INT, website_id INT, customer_group_id INT);
+                INSERT INTO m2_catalogrule_product_price (product_id, rule_date, rule_price) VALUES (6, '2030-01-01', 5),
+                  (7, '2030-01-01', 5), (7, '2030-01-02', 4), (8, '2030-01-01', 5), (8, '2030-01-02', 5)""");
+        assertThat(pricedAt(60)).containsExactlyInAnyOrder(3, 4, 6, 7);
+        assertThat(indexed(SEARCH)).containsExactlyInAnyOrder(3, 4, 6, 7);
+        assertThat(pricedAt(120)).isEmpty();
+    }
+
+    @Test
+    void productsBelowAMovedCategoryReachRulesAndSearch() throws Exception {
+        sql("""
+                CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
+                INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
+                INSERT INTO m2_catalog_category_product VALUES (5, 7)""");
+        shop.change("catalog_category_product", 2);
+        shop.change("catalog_category_product", 4);
+        watchRun();
+        assertThat(indexed(RULES)).containsExactly(7);
+        assertThat(indexed(SEARCH)).containsExactly(7);
+    }
+
+    /** The products whose price a scheduled run indexes, this many seconds after the start. */
+    private List<Integer> pricedAt(int seconds) throws Exception {
+        shop.set("trace", "");
+        shop.set("time", String.valueOf(START + seconds));
+        scheduledRun();
+        return indexed(PRICE);
+    }
+
+    /** Stores a file as Magento does before it imports it. */
+    private void check(int product) throws Exception {
+        sql("""
+                INSERT INTO m2_importexport_importdata VALUES
+                  (NULL, 'catalog_product', '{"3": {"sku": "sku-%d"}, "4": {"sku": "it''s {new}?"}}', 0, FROM_UNIXTIME(%d))
+                """.formatted(product, START));
+    }
+
+    /** Magento's triggers ignore the time of saving. */
+    private void save(int product) throws Exception {
+        sql("DROP TRIGGER m2_trg_catalog_product_entity_after_update");
+        sql("UPDATE m2_catalog_product_entity SET updated_at = FROM_UNIXTIME(%d) WHERE entity_id = %d"
+                .formatted(START, product));
+    }
+
+    private void sql(String statements) throws Exception {
+        shop.database().tell(statements);
+    }
+}
