@@ -23,11 +23,11 @@ final class ViewDependencies
     private const CATEGORIES = 'catalog_product_category';
     private const RULES = 'catalogrule_product';
     private const ATTRIBUTES = 'catalog_product_attribute';
-    /** By source, the dependents that miss some of its changes: tier prices, websites, and moved categories. */
+    /** By source, the dependent that misses some of its changes: those of tier prices, websites and anchors. */
     private const UNSUBSCRIBED = [
-        self::PRICE => [self::SEARCH],
-        self::CATEGORIES => [self::RULES],
-        Products::CATEGORY_TREE => [self::RULES, self::SEARCH],
+        self::PRICE => self::SEARCH,
+        self::CATEGORIES => self::RULES,
+        Products::CATEGORY_TREE => self::SEARCH,
     ];
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
@@ -84,8 +84,7 @@ final class ViewDependencies
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
-                $isCopied = in_array($id, self::UNSUBSCRIBED[$queue->id] ?? [], true);
-                $this->requeue($dependent, $products, $isCopied ? $products : $stale);
+                $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $products : $stale);
             }
         }
         // A deletion fires only the triggers of the product table, which the price view has.
@@ -108,6 +107,16 @@ final class ViewDependencies
                 $queue->log->append($this->products->entitiesIn($id, $products));
             }
         }
+    }
+
+    private function missesChanges(string $dependent, string $source): bool
+    {
+        if ([$dependent, $source] === [self::RULES, Products::CATEGORY_TREE]) {
+            // Without such a rule, the pages of a whole branch would be purged for nothing.
+            $sql = "SELECT rule_id FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%category_ids%'";
+            return (bool) $this->shop->database->ids($sql);
+        }
+        return (self::UNSUBSCRIBED[$source] ?? null) === $dependent;
     }
 
     /**

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes that fire no trigger reach the indexes too. Product 100 is the parent of product 1. */
@@ -107,16 +108,19 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(pricedAt(120)).isEmpty();
     }
 
-    @Test
-    void productsBelowAMovedCategoryReachRulesAndSearch() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"category_ids, true", "color, false"})
+    void productsBelowAMovedCategoryReachSearchAndCategoryRules(String condition, boolean affected) throws Exception {
         sql("""
                 CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
                 INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
-                INSERT INTO m2_catalog_category_product VALUES (5, 7)""");
+                INSERT INTO m2_catalog_category_product VALUES (5, 7);
+                CREATE TABLE m2_catalogrule SELECT 1 AS rule_id, 1 AS is_active, '%s' AS conditions_serialized
+                """.formatted(condition));
         shop.change("catalog_category_product", 2);
         shop.change("catalog_category_product", 4);
         watchRun();
-        assertThat(indexed(RULES)).containsExactly(7);
+        assertThat(indexed(RULES)).isEqualTo(affected ? List.of(7) : List.of());
         assertThat(indexed(SEARCH)).containsExactly(7);
     }
 
