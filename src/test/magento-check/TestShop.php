@@ -126,10 +126,12 @@ final class TestShop
             WHERE indexer_id = '$indexer'");
     }
 
+    /** On the default website, because the others may sell from a stock of their own. */
     public function indexedPrice(int $product): ?int
     {
         foreach (preg_grep('/^catalog_product_index_price/', $this->indexTables()) as $table) {
-            $rows = $this->sql('SELECT price FROM {' . $table . '} WHERE entity_id = ' . $this->products[$product]);
+            $rows = $this->sql('SELECT price FROM {' . $table . '} JOIN {store_website} USING (website_id)'
+                . " WHERE is_default AND entity_id = {$this->products[$product]}");
             if ($rows) {
                 return (int) $rows[0]['price'];
             }
