@@ -25,7 +25,8 @@ final class UnloggedChanges
         $searches = [
             'imports' => fn () => (new Imports($this->shop->database, $now))->find($this->imported(...)),
             'product links' => fn () => $this->links->find($now, $this->relinked(...)),
-            'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
+            'inherited rules' => fn () => (new InheritedRules($this->shop))->find($this->to(ViewDependencies::RULES)),
+            'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->to(ViewDependencies::PRICE)),
         ];
         $succeeded = true;
         foreach ($searches as $subject => $search) {
@@ -56,9 +57,9 @@ final class UnloggedChanges
         $this->dependencies->changed($family, ViewDependencies::PRODUCT_VIEWS);
     }
 
-    /** @param list<int> $products */
-    private function repriced(array $products): void
+    /** @return callable(list<int>): void */
+    private function to(string $view): callable
     {
-        $this->dependencies->changed($products, [ViewDependencies::PRICE]);
+        return fn (array $products) => $this->dependencies->changed($products, [$view]);
     }
 }

@@ -14,6 +14,7 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
  */
 final class ViewDependencies
 {
+    public const RULES = 'catalogrule_product';
     public const PRICE = 'catalog_product_price';
     public const SEARCH = 'catalogsearch_fulltext';
     /** The views that read the links, stock or options of a product. */
@@ -21,7 +22,6 @@ final class ViewDependencies
 
     private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
-    private const RULES = 'catalogrule_product';
     private const ATTRIBUTES = 'catalog_product_attribute';
     /** By source, the dependent that misses some of its changes: those of tier prices, websites and anchors. */
     private const UNSUBSCRIBED = [
@@ -129,6 +129,7 @@ final class ViewDependencies
             ...(in_array($view, self::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
             // The saving process updates prices, rules and search, in this order. The document shows if it got there.
             ...($view === Products::INVENTORY ? (new SearchDocuments($this->shop))->outdated($products) : []),
+            ...($view === Products::INVENTORY ? (new InheritedRules($this->shop))->check($products) : []),
         ];
     }
 

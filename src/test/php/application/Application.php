@@ -86,6 +86,9 @@ final class Application
                 (Storage::setting("day-$store") ?: '2030-01-01') . ' UTC'
             )),
             'Manager' => new Stub(isEnabled: fn ($module) => $module === Storage::setting('module')),
+            'Collection' => new Stub(addFieldToFilter: [
+                4 => new Stub(setProductsFilter: null, getMatchingProductIds: [1 => [1 => true, 2 => false]]),
+            ]),
             'CacheContext' => $this->cache->context(),
             'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->cleaner(),
             'ChangeLogBatchWalker' => new Walker($this->storage),

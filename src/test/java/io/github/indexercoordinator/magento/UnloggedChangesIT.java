@@ -124,6 +124,26 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(SEARCH)).containsExactly(7);
     }
 
+    @Test
+    void childGetsBackTheRuleThatSavingItsStockHasRemoved() throws Exception {
+        sql("""
+                CREATE TABLE m2_catalog_product_super_link SELECT 1 AS product_id;
+                CREATE TABLE m2_catalogrule SELECT 1 AS is_active;
+                CREATE TABLE m2_catalogrule_product SELECT 4 AS rule_id, 1 AS product_id, 1 AS website_id""");
+        shop.change("inventory", 501);
+        watchRun();
+        assertThat(indexed(RULES)).isEmpty();
+
+        sql("DELETE FROM m2_catalogrule_product");
+        scheduledRun();
+        assertThat(indexed(RULES)).as("removed after the update").containsExactly(1);
+        assertThat(pricedAt(60)).isEmpty();
+
+        shop.change("inventory", 501);
+        watchRun();
+        assertThat(indexed(RULES)).as("removed before the update").containsExactly(1);
+    }
+
     /** The products whose price a scheduled run indexes, this many seconds after the start. */
     private List<Integer> pricedAt(int seconds) throws Exception {
         shop.set("trace", "");
