@@ -481,6 +481,7 @@
                 <include>**/indexercoordinator/indexer/GuardTools.java</include>
                 <include>**/indexercoordinator/indexer/SystemBootClock.java</include>
                 <include>**/indexercoordinator/lock/BootClock.java</include>
+                <include>**/indexercoordinator/BlockingJob.java</include>
                 <include>**/indexercoordinator/EmbeddedNode.java</include>
                 <include>**/indexercoordinator/JobContext.java</include>
                 <include>**/indexercoordinator/JobHandler.java</include>

@@ -1,38 +1,29 @@
 package io.github.indexercoordinator;
 
-import io.github.indexercoordinator.config.Configuration;
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.CodeSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
-import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.config.NodeProfile;
-import io.github.indexercoordinator.config.Secret;
-import io.github.indexercoordinator.config.host.StateFolder;
-import io.github.indexercoordinator.config.host.ThisUser;
-import io.github.indexercoordinator.guard.CommandLauncher;
-import io.github.indexercoordinator.guard.CommandStartException;
-import io.github.indexercoordinator.guard.GuardLauncher;
-import io.github.indexercoordinator.guard.GuardTools;
-import io.github.indexercoordinator.magento.MagentoInstallations;
-import io.github.indexercoordinator.node.HostResources;
+import io.github.indexercoordinator.node.NodeExposure;
 import io.github.indexercoordinator.node.NodeVerticle;
+import io.github.indexercoordinator.node.NodeVertx;
 import io.github.indexercoordinator.node.VertxRequirements;
-import io.github.indexercoordinator.node.http.TokenFile;
-import io.github.indexercoordinator.time.BootClock;
-import io.github.indexercoordinator.time.SystemBootClock;
+import io.github.indexercoordinator.trigger.EventBusTriggerVerticle;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.io.IOException;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A node that runs inside a Vert.x application. It is a full member of its fleet and runs jobs like any other node.
+ * A node that runs inside a Java application. It is a full member of its fleet and runs jobs like any other node.
  *
  * <p>The application sends triggers to the event bus address {@code indexer.trigger}, or from any member of a Vert.x
  * cluster to {@code indexer.fleet.trigger}. It receives this node's events on {@code indexer.events}, and those of all
@@ -40,17 +31,33 @@ import org.slf4j.LoggerFactory;
  * node at a time. Thread-safe.
  */
 public final class EmbeddedNode {
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
     private final Vertx vertx;
+    private final boolean ownsVertx;
     private final NodeVerticle verticle;
     private final String deployment;
-    private @Nullable Future<Void> closed;
+    private volatile @Nullable Future<Void> closed;
 
-    private EmbeddedNode(Vertx vertx, NodeVerticle verticle, String deployment) {
+    private EmbeddedNode(Vertx vertx, boolean ownsVertx, NodeVerticle verticle, String deployment) {
         this.vertx = vertx;
+        this.ownsVertx = ownsVertx;
         this.verticle = verticle;
         this.deployment = deployment;
+    }
+
+    /** {@return a builder of a node with its own {@code Vertx}, which keeps the JVM alive until {@link #close}} */
+    public static Builder builder() {
+        return new Builder(null);
+    }
+
+    /**
+     * Configures a node on the application's {@code Vertx}.
+     *
+     * @param vertx the application's instance, which the node never closes
+     * @return a new builder
+     */
+    public static Builder builder(Vertx vertx) {
+        return new Builder(requireNonNull(vertx, "vertx"));
     }
 
     /**
@@ -76,58 +83,201 @@ public final class EmbeddedNode {
      *     job is unknown or has a command
      */
     public static Future<EmbeddedNode> start(Vertx vertx, Path configurationFile, Map<String, JobHandler> handlers) {
+        return launch(
+                vertx,
+                new EmbeddedSetup(
+                        configurationFile,
+                        CodeSettings.NONE,
+                        Map.copyOf(handlers),
+                        configuration -> NodeExposure.HTTP_ONLY));
+    }
+
+    private static Future<EmbeddedNode> launch(@Nullable Vertx provided, EmbeddedSetup setup) {
         Optional<IllegalStateException> unsupported = VertxRequirements.unmet();
         if (unsupported.isPresent()) {
             return Future.failedFuture(unsupported.get());
         }
-        Map<String, JobHandler> fixed = Map.copyOf(handlers);
-        return vertx.executeBlocking(() -> prepare(vertx, configurationFile, fixed))
+        Vertx vertx = provided == null ? NodeVertx.embedded() : provided;
+        boolean ownsVertx = provided == null;
+        Future<EmbeddedNode> started = vertx.executeBlocking(() -> setup.prepare(vertx))
                 .compose(verticle -> vertx.deployVerticle(verticle)
-                        .map(deployment -> new EmbeddedNode(vertx, verticle, deployment)));
+                        .map(deployment -> new EmbeddedNode(vertx, ownsVertx, verticle, deployment)));
+        return ownsVertx
+                ? detached(started).recover(failure -> vertx.close().transform(done -> Future.failedFuture(failure)))
+                : started;
     }
 
-    private static NodeVerticle prepare(Vertx vertx, Path file, Map<String, JobHandler> handlers)
-            throws ConfigurationException, CommandStartException, IOException {
-        MagentoInstallations shops = MagentoInstallations.ofProcess();
-        Configuration configuration = ConfigurationLoader.ofProcess(shops).load(file);
-        NodeProfile profile = new NodeProfile(configuration.node(), handlers.keySet());
-        List<String> faults = profile.unusedHandlers(configuration);
-        if (!faults.isEmpty()) {
-            throw new ConfigurationException(faults);
-        }
-        profile.warningsOf(configuration).forEach(LOG::warn);
-        ThisUser.rootWarning().ifPresent(LOG::warn);
-        Secret token = configuration.http().token();
-        Path home = Path.of(System.getProperty("user.home"));
-        if (!token.present()) {
-            token = TokenFile.usual(System.getenv(), home).readOrCreate(new SecureRandom());
-        }
-        BootClock clock = SystemBootClock.ofThisHost();
-        CommandLauncher launcher =
-                new HandlerLauncher(vertx, handlers, new GuardLauncher(GuardTools.find(), clock), clock);
-        HostResources host = new HostResources(clock, Clock.systemUTC(), launcher);
-        NodeVerticle node =
-                new NodeVerticle(configuration, host, token, ConfigurationLoader.ofProcess(shops.insisting()));
-        node.storeRunsIn(StateFolder.usual(System.getenv(), home));
-        return node;
+    /** A future that is bound to a context notifies no listener once that context's {@code Vertx} is closed. */
+    private static <T> Future<T> detached(Future<T> bound) {
+        return Future.future(promise -> bound.onComplete(promise::complete, promise::fail));
     }
 
-    /** {@return the port of the HTTP API and the dashboard, which is useful with {@code http.port: 0}} */
+    /**
+     * Requests a run on the fleet. Each call has its own trigger id, so {@code minInterval} does not apply. If the job
+     * is running, its {@code whenBusy} setting decides.
+     *
+     * @param name the job's name
+     * @return the {@code lock-won}, {@code queued}, {@code skipped} or {@code trigger-rejected} event, without waiting
+     *     for the run; fails with an {@link IllegalStateException} after {@link #close}
+     */
+    public Future<JsonObject> trigger(String name) {
+        if (closed != null) {
+            return Future.failedFuture(new IllegalStateException("the node is closed"));
+        }
+        JsonObject trigger =
+                JsonObject.of("indexer", name, "id", UUID.randomUUID().toString());
+        Future<JsonObject> decision = vertx.eventBus()
+                .<JsonObject>request(EventBusTriggerVerticle.ADDRESS, trigger)
+                .map(Message::body);
+        return ownsVertx ? detached(decision) : decision;
+    }
+
+    /** {@return the port of the HTTP API and the dashboard, or 0 if the node has no HTTP server} */
     public int httpPort() {
         return verticle.httpPort();
     }
 
     /**
-     * Stops the node and leaves the {@code Vertx} instance open. Jobs that outlast {@code stop.wait} are interrupted.
-     * May be called more than once. {@link Vertx#close} stops the node in the same way.
+     * Stops the node, and closes the {@code Vertx} instance only if the node created it. Jobs that outlast {@code
+     * stop.wait} are interrupted.
+     *
+     * <p>May be called more than once. {@link Vertx#close} stops the node in the same way.
      *
      * @return completes when all jobs have exited and their locks are released. A handler that is still running {@code
      *     killGrace} after its interruption is not waited for, and its lock is left to expire.
      */
     public synchronized Future<Void> close() {
         if (closed == null) {
-            closed = vertx.deploymentIDs().contains(deployment) ? vertx.undeploy(deployment) : Future.succeededFuture();
+            Future<Void> stopped =
+                    vertx.deploymentIDs().contains(deployment) ? vertx.undeploy(deployment) : Future.succeededFuture();
+            closed = ownsVertx ? detached(stopped).eventually(vertx::close) : stopped;
         }
         return closed;
+    }
+
+    /**
+     * Configures a node from code. Its settings override the file's, and {@code COORDINATOR_*} environment variables
+     * override both. The node opens a port only if {@code http.port} or {@code http.host} is set. Not thread-safe.
+     */
+    public static final class Builder {
+        private final @Nullable Vertx vertx;
+        private final Map<String, JobHandler> handlers = new HashMap<>();
+        private CodeSettings settings = CodeSettings.NONE;
+        private Path file = CodeSettings.NO_FILE;
+        private @Nullable MeterRegistry registry;
+
+        private Builder(@Nullable Vertx vertx) {
+            this.vertx = vertx;
+        }
+
+        /**
+         * Uses Redis as a lock store, by setting {@code redis.uris}.
+         *
+         * @param uri such as {@code redis://cache:6379/0}
+         * @return this builder
+         */
+        @CanIgnoreReturnValue
+        public Builder redis(String uri) {
+            return set("redis.uris", uri);
+        }
+
+        /**
+         * Uses MySQL or MariaDB as a lock store, by setting {@code mysql.uri}.
+         *
+         * @param uri such as {@code mysql://app:secret@db/app}
+         * @return this builder
+         */
+        @CanIgnoreReturnValue
+        public Builder mysql(String uri) {
+            return set("mysql.uri", uri);
+        }
+
+        /**
+         * Reads a configuration file. Without one, the node uses only the lock stores that it is given.
+         *
+         * @param path the fleet's configuration
+         * @return this builder
+         */
+        @CanIgnoreReturnValue
+        public Builder file(Path path) {
+            file = requireNonNull(path, "path");
+            return this;
+        }
+
+        /**
+         * Sets any key of the configuration file. {@link #start} validates it.
+         *
+         * @param key the names joined by dots, such as {@code jobs.report.timeout}
+         * @param value a string, number, boolean, {@code Duration}, {@code Path} or {@code ZoneId}, or a collection or
+         *     map of these. Text is literal: it is not parsed as YAML, and variables are not replaced.
+         * @return this builder
+         * @throws IllegalArgumentException if the value has any other type
+         */
+        @CanIgnoreReturnValue
+        public Builder set(String key, Object value) {
+            settings = settings.with(key, requireNonNull(value, () -> "the value of " + key + " is null"));
+            return this;
+        }
+
+        /**
+         * Adds the node's meters to a registry until the node stops.
+         *
+         * @param registry the application's registry, which should serve one node at a time
+         * @return this builder
+         */
+        @CanIgnoreReturnValue
+        public Builder meterRegistry(MeterRegistry registry) {
+            this.registry = requireNonNull(registry, "registry");
+            return this;
+        }
+
+        /**
+         * Adds a job, or supplies the code of a job that the file defines without a command.
+         *
+         * @param name the job's name
+         * @param job its work
+         * @return this builder
+         * @throws IllegalArgumentException if a job with this name was already added
+         */
+        @CanIgnoreReturnValue
+        public Builder job(String name, BlockingJob job) {
+            if (handlers.putIfAbsent(name, new InterruptingHandler(requireNonNull(job, "job"))) != null) {
+                throw new IllegalArgumentException("the job " + name + " was added twice");
+            }
+            settings = settings.withHandler(name);
+            return this;
+        }
+
+        /**
+         * Adds a job that runs on a schedule.
+         *
+         * @param name the job's name
+         * @param schedule a cron expression, in UTC unless {@code scheduleZone} is set
+         * @param job its work
+         * @return this builder
+         * @throws IllegalArgumentException if a job with this name was already added
+         */
+        @CanIgnoreReturnValue
+        public Builder job(String name, String schedule, BlockingJob job) {
+            return job(name, job).set("jobs." + name + ".schedule", schedule);
+        }
+
+        /**
+         * Starts a node. Later changes to this builder do not affect it.
+         *
+         * @return completes and fails like {@link EmbeddedNode#start(Vertx, Path, Map)}. It also fails with a {@link
+         *     ConfigurationException} if there is no file and no lock store, unless {@code redis.topology} is {@code
+         *     none}.
+         */
+        public Future<EmbeddedNode> start() {
+            Optional<MeterRegistry> meters = Optional.ofNullable(registry);
+            return launch(
+                    vertx,
+                    new EmbeddedSetup(
+                            file,
+                            settings,
+                            Map.copyOf(handlers),
+                            configuration -> new NodeExposure(CodeSettings.asksForHttp(configuration), meters)));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.github.indexercoordinator;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /** Calls the handler of a job that has no command, and passes all other jobs to the launcher for commands. */
@@ -29,6 +32,10 @@ final class HandlerLauncher implements HandlerHost {
     private final CommandLauncher commands;
     private final BootClock clock;
     private final Map<String, HandlerRun> running = new ConcurrentHashMap<>();
+
+    // Only a BlockingJob reuses these. A JobHandler is promised a thread of its own.
+    private final Map<String, ContextInternal> blockingContexts = new ConcurrentHashMap<>();
+    private final Executor blockingThreads = Executors.newCachedThreadPool(new DaemonThreads("handler"));
 
     HandlerLauncher(Vertx vertx, Map<String, JobHandler> handlers, CommandLauncher commands, BootClock clock) {
         this.vertx = vertx;
@@ -75,20 +82,20 @@ final class HandlerLauncher implements HandlerHost {
         String job = requireNonNull(command.environment().get(CommandEnvironment.JOB));
         JobHandler handler = requireNonNull(handlers.get(job));
 
-        // Without this context, the handler's callbacks would run on the event loops that carry the heartbeats.
-        ContextInternal callbacks = ((VertxInternal) vertx)
-                .contextBuilder()
-                .withThreadingModel(ThreadingModel.WORKER)
-                .withClassLoader(handler.getClass().getClassLoader())
-                .build();
+        ContextInternal callbacks = handler instanceof InterruptingHandler blocking
+                ? blockingContexts.computeIfAbsent(job, name -> workerContext(blocking.job()))
+                : workerContext(handler);
         HandlerRun run = new HandlerRun(command, first, output, clock, callbacks::dispatch);
         if (!run.holdsLease()) {
             throw CommandStartException.mishap(
                     "run " + run.runId() + " was not started: its lease was about to expire");
         }
+        Executor thread = handler instanceof InterruptingHandler
+                ? task -> blockingThreads.execute(() -> callbacks.dispatch(task))
+                : run::onNewThread;
         running.put(job, run);
         try {
-            run.onNewThread(() -> call(handler, run).onComplete(result -> {
+            thread.execute(() -> call(handler, run).onComplete(result -> {
                 running.remove(job);
                 run.completed(result);
             }));
@@ -97,6 +104,15 @@ final class HandlerLauncher implements HandlerHost {
             throw noThread;
         }
         return run;
+    }
+
+    /** Without this context, the callbacks of the job's code would run on the event loops that carry the heartbeats. */
+    private ContextInternal workerContext(Object code) {
+        return ((VertxInternal) vertx)
+                .contextBuilder()
+                .withThreadingModel(ThreadingModel.WORKER)
+                .withClassLoader(code.getClass().getClassLoader())
+                .build();
     }
 
     private static Future<?> call(JobHandler handler, JobContext context) {

@@ -2,7 +2,7 @@ package io.github.indexercoordinator;
 
 import io.vertx.core.Future;
 
-/** One run of a {@link JobHandler}. All methods may be called from any thread. */
+/** One run of a {@link BlockingJob} or a {@link JobHandler}. All methods may be called from any thread. */
 public interface JobContext {
     /**
      * The job that is running.
@@ -42,7 +42,7 @@ public interface JobContext {
 
     /**
      * Asks the handler to stop after a timeout, a cancellation or a lost lease, and when its node stops. The handler
-     * should then end its work and complete its own future.
+     * should then end its work and complete its own future. A {@link BlockingJob} is also interrupted.
      *
      * @return succeeds on a separate thread, even while the handler blocks. It never fails, and never completes if no
      *     stop is requested.

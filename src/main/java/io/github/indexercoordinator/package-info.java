@@ -1,7 +1,7 @@
 /**
  * Runs each job on at most one server at a time. Every server runs a node, and the nodes share locks in Redis or MySQL.
- * This package has only the entry points: {@link Main} for the command line, and {@link EmbeddedNode} for a Vert.x
- * application, which can run a job as a {@link JobHandler}.
+ * This package has only the entry points: {@link Main} for the command line, and {@link EmbeddedNode} for a Java
+ * application, which can run a job as a {@link BlockingJob} or a {@link JobHandler}.
  *
  * <p>A job's path from trigger to release has four parts:
  *

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** The lease as a handler sees it, when nothing but the clock reports its end. */
@@ -52,5 +54,29 @@ final class HandlerRunTest {
 
     private static GuardTerm until(int seconds) {
         return new GuardTerm(Duration.ofSeconds(seconds), Duration.ofSeconds(seconds + 5L));
+    }
+
+    @Test
+    void interruptIsClearedWhenABlockingJobReturns() {
+        Future<?> result = new InterruptingHandler(context -> {
+                    run.stop();
+                    while (!Thread.currentThread().isInterrupted()) {
+                        LockSupport.park();
+                    }
+                })
+                .run(run);
+        assertThat(Thread.interrupted()).isFalse();
+        run.completed(result);
+        assertThat(answer(run.ended()).byItself()).isFalse();
+    }
+
+    @Test
+    void lateStopRequestDoesNotInterruptTheThreadsNextTask() {
+        answer(new InterruptingHandler(context -> {}).run(run));
+        CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+        run.stopRequested().onSuccess(requested -> delivered.complete(true));
+        run.stop();
+        delivered.join();
+        assertThat(Thread.interrupted()).isFalse();
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
     private final List<Path> elsewhere;
     private final Supplier<String> hostName;
     private final Installations installations;
+    private final CodeSettings code;
 
     /**
      * Creates a loader that rejects {@code magento.root}.
@@ -60,6 +62,16 @@ public final class ConfigurationLoader implements ConfigurationSource {
         this.elsewhere = List.copyOf(elsewhere);
         this.hostName = hostName;
         this.installations = installations;
+        code = CodeSettings.NONE;
+    }
+
+    ConfigurationLoader(ConfigurationLoader base, CodeSettings code) {
+        environment = base.environment;
+        workingDirectory = base.workingDirectory;
+        elsewhere = base.elsewhere;
+        hostName = base.hostName;
+        installations = base.installations;
+        this.code = code;
     }
 
     /**
@@ -88,7 +100,9 @@ public final class ConfigurationLoader implements ConfigurationSource {
 
     @Override
     public Configuration load(@Nullable Path file, Purpose purpose) throws ConfigurationException {
-        ConfigurationFile main = ConfigurationFile.find(file, environment, workingDirectory, elsewhere);
+        ConfigurationFile main = CodeSettings.NO_FILE.equals(file)
+                ? new ConfigurationFile(CodeSettings.NO_FILE, "")
+                : ConfigurationFile.find(file, environment, workingDirectory, elsewhere);
         return parse(main, values -> new IncludeSearch(values).read(main), purpose);
     }
 
@@ -127,13 +141,21 @@ public final class ConfigurationLoader implements ConfigurationSource {
         MagentoReader magento = new MagentoReader(values, document, folder, installations);
         Substitution substitution = new Substitution(environment);
         new YamlSource(document, substitution, faults, purpose).read(found.text());
+        Document inCode = code.read(faults);
+        Optional.ofNullable(inCode.values().get(Schema.INCLUDE.path()))
+                .ifPresent(include -> document.values().put(Schema.INCLUDE.path(), include));
         new EnvironmentSource(document, faults).read(Variables.of(Schema.INCLUDE), environment);
         List<ConfigurationFile> sources = new ArrayList<>(List.of(found));
         for (ConfigurationFile file : includes.read(values)) {
             IncludedJobs.read(file, environment, faults, purpose).addTo(document, substitution);
             sources.add(file);
         }
+        code.overlay(inCode, document);
         faults.warnFirst(overlay(substitution, document, faults, magento));
+        CodeSettings.checkJobs(document, values);
+        if (found.path().equals(CodeSettings.NO_FILE)) {
+            CodeSettings.useOnlyGivenStores(document, values);
+        }
         NamedFiles files = new NamedFiles(values, folder);
         Configuration configuration = new ConfigurationReader(
                         values, files, substitution, hostName, Timetable.hostZone(environment))

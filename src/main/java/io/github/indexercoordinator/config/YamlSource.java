@@ -31,6 +31,7 @@ final class YamlSource {
     private final Faults faults;
     private final Purpose purpose;
     private boolean included;
+    private boolean fromCode;
     private List<String> fileLines = List.of();
 
     YamlSource(Document document, Substitution substitution, Faults faults, Purpose purpose) {
@@ -55,8 +56,14 @@ final class YamlSource {
         read(text);
     }
 
+    /** Reads values that are literal, and may add to a job or replace a value that was read before. */
+    void readFromCode(Node root) {
+        fromCode = true;
+        section(root, "", "");
+    }
+
     private YamlValues values(String path) {
-        return new YamlValues(document.file(), text -> substitution.apply(path, text), Types::quote);
+        return new YamlValues(document.file(), text -> fromCode ? text : substitution.apply(path, text), Types::quote);
     }
 
     private void section(Node node, String schemaPath, String path) {
@@ -134,7 +141,7 @@ final class YamlSource {
             return;
         }
         Place first = document.indexers().putIfAbsent(id, place);
-        if (first != null) {
+        if (first != null && !fromCode) {
             faults.add(place, join(section, id), "is also defined at " + first + "; rename or remove one of them");
             return;
         }
@@ -175,6 +182,9 @@ final class YamlSource {
             }
         } catch (UnfitException e) {
             faults.add(place, path, e);
+        }
+        if (fromCode) {
+            return; // The remaining checks are about YAML syntax.
         }
         if (form == ValueType.Form.JSON_LIST && document.values().get(path) instanceof Given.Scalar line) {
             faults.checkOnceShellIsKnown(line, shell -> checkSpelling(node, shell, path, place));

@@ -20,6 +20,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.history.redis.LossReporter;
+import io.github.indexercoordinator.monitor.metrics.FleetMetrics;
 import io.github.indexercoordinator.monitor.metrics.LastSuccesses;
 import io.github.indexercoordinator.monitor.metrics.NodeMetrics;
 import io.github.indexercoordinator.monitor.metrics.RunTraces;
@@ -34,6 +35,7 @@ import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.store.StoreHealth;
 import io.github.indexercoordinator.trigger.TriggerRouter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Deployable;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -58,6 +60,7 @@ final class Node implements StoreHealth.Listener {
     private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
 
     final EventJson json;
+    final MeterRegistry meters;
     final Servers servers;
     final StoreConnections stores;
     final Optional<LocalSocket> socket;
@@ -84,10 +87,12 @@ final class Node implements StoreHealth.Listener {
             Vertx vertx,
             LiveConfiguration live,
             HostResources host,
+            MeterRegistry meters,
             Supplier<JobRegistry> jobs,
             Optional<Path> stateDirectory) {
         this.live = live;
         this.host = host;
+        this.meters = meters;
         Configuration configuration = live.current();
         NodeProfile profile = HandlerHost.profile(configuration.node(), host.launcher());
         json = new EventJson(configuration.node());
@@ -100,10 +105,10 @@ final class Node implements StoreHealth.Listener {
 
         takeover =
                 stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));
-        metrics = new NodeMetrics(host.metrics(), heartbeatIntervals(), host.wallClock(), System::nanoTime);
+        metrics = new NodeMetrics(meters, heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
-        fleet = new NodeMonitoring(
-                vertx, live, servers, host, metrics, () -> jobs.get().retiring());
+        fleet = new NodeMonitoring(vertx, live, servers, host, () -> jobs.get().retiring());
+        fleet.monitor().subscribe(new FleetMetrics(meters, fleet.monitor(), metrics.successes())::update);
         fleet.monitor()
                 .subscribe(report -> fleet.monitor()
                         .snapshot()

@@ -12,8 +12,6 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
-import io.github.indexercoordinator.monitor.metrics.FleetMetrics;
-import io.github.indexercoordinator.monitor.metrics.NodeMetrics;
 import io.github.indexercoordinator.monitor.poll.FleetMonitor;
 import io.github.indexercoordinator.monitor.poll.LocalNode;
 import io.github.indexercoordinator.monitor.rules.SkippedRecordRule;
@@ -34,7 +32,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates a node's {@link FleetMonitor}, feeds it the local problems, and passes its reports to metrics and workers. */
+/** Creates a node's {@link FleetMonitor}, feeds it the local problems, and passes its reports to the workers. */
 final class NodeMonitoring {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMonitoring.class);
 
@@ -50,7 +48,6 @@ final class NodeMonitoring {
             LiveConfiguration live,
             Servers servers,
             HostResources host,
-            NodeMetrics metrics,
             Supplier<List<RemovedJob>> retiring) {
         this.live = live;
         this.retiring = retiring;
@@ -65,7 +62,6 @@ final class NodeMonitoring {
                 retiring,
                 () -> HandlerHost.availableIn(host.launcher()));
         monitor = new FleetMonitor(live, FleetSources.of(servers.stores()), node, host.clock());
-        monitor.subscribe(new FleetMetrics(host.metrics(), monitor, metrics.successes())::update);
         monitor.subscribe(report -> logNewWarnings());
         monitor.subscribe(report -> monitor.snapshot().stream()
                 .flatMap(fleet -> fleet.queuedWithoutEvent().stream())

@@ -46,6 +46,8 @@ public final class NodeVerticle extends VerticleBase {
     /** Held from reading the active configuration until its replacement is applied, so that no change is lost. */
     final Object reloadLock = new Object();
 
+    volatile NodeExposure exposure = NodeExposure.HTTP_ONLY;
+
     private final LiveConfiguration configuration;
     private final Optional<ConfigurationLoader> discovery;
     private final HostResources host;
@@ -153,12 +155,20 @@ public final class NodeVerticle extends VerticleBase {
         if (unsupported.isPresent()) {
             return Future.failedFuture(unsupported.get());
         }
-        Node node = new Node(vertx, configuration, host, () -> Objects.requireNonNull(registry), stateDirectory);
+        Node node = new Node(
+                vertx,
+                configuration,
+                host,
+                exposure.openMeters(host),
+                () -> Objects.requireNonNull(registry),
+                stateDirectory);
         parts = node;
         stopping = null;
         warnAboutMissingStores();
         ((VertxInternal) vertx).addCloseHook(stopBeforeVertxCloses);
-        HttpVerticle http = HttpApi.of(vertx, configuration, host, node, httpToken);
+        Optional<HttpVerticle> http = exposure.http()
+                ? Optional.of(HttpApi.of(vertx, configuration, host, node, httpToken))
+                : Optional.empty();
         node.magento.start();
         configuration.onChange(next -> warnAboutTimeZones());
         JobRegistry jobs = new JobRegistry(vertx, configuration, node.runResources(), job -> deploy(job, workers()));
@@ -168,7 +178,7 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> deploy(node.followUps, new DeploymentOptions(), followUps))
                 .compose(deployed -> deployAll(rediscovery(), new DeploymentOptions(), sources))
                 .compose(deployed -> deployAll(node.triggerSources(), new DeploymentOptions(), sources))
-                .compose(deployed -> deploy(http, new DeploymentOptions(), reporters))
+                .compose(deployed -> deployAll(http.stream().toList(), new DeploymentOptions(), reporters))
                 .compose(deployed -> withSocket(
                         node,
                         socket -> socket.listen(
@@ -184,7 +194,7 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> node.stores.checkLibraries())
                 .onSuccess(checked -> {
                     registerInVertx();
-                    httpPort = http.port();
+                    httpPort = http.map(HttpVerticle::port).orElse(0);
                     node.takeover.ifPresent(EarlyTakeover::start);
                     node.history.start(context);
                     node.readPastSuccesses();
@@ -299,7 +309,8 @@ public final class NodeVerticle extends VerticleBase {
                 .eventually(node.events::close)
                 .andThen(closed -> node.magento.stop())
                 .andThen(closed -> nodesInVertx().remove(deploymentID()))
-                .eventually(node.servers::close);
+                .eventually(node.servers::close)
+                .andThen(closed -> exposure.removeMeters(node.meters));
     }
 
     private Future<?> undeployAll(Deque<String> deployed) {

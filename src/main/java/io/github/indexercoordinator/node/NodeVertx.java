@@ -23,6 +23,11 @@ public final class NodeVertx {
         return NodeRegistry.counting(options(), registry);
     }
 
+    /** Starts the instance of an embedded node. Its workers also run the callbacks of Java jobs. */
+    public static Vertx embedded() {
+        return Vertx.vertx(options().setWorkerPoolSize(VertxOptions.DEFAULT_WORKER_POOL_SIZE));
+    }
+
     /** Another one with a single thread. */
     static Vertx ofDoor() {
         VertxOptions one = options().setEventLoopPoolSize(1).setWorkerPoolSize(1);

@@ -71,9 +71,13 @@ public final class TestStores implements AutoCloseable {
 
     public MysqlProbe mysql() throws Exception {
         if (mysql == null) {
-            mysql = new MysqlProbe(vertx, mysqlServer.call().uri(database));
+            mysql = new MysqlProbe(vertx, mysqlUri());
         }
         return mysql;
+    }
+
+    public String mysqlUri() throws Exception {
+        return mysqlServer.call().uri(database);
     }
 
     /** Starts the stores of a setup and returns their part of a configuration. */
@@ -85,8 +89,7 @@ public final class TestStores implements AutoCloseable {
         }
         if (setup.hasMysql()) {
             mysql().tell("DO 0");
-            yaml += "mysql: { uri: '%s', commandTimeout: 5s }\n"
-                    .formatted(mysqlServer.call().uri(database));
+            yaml += "mysql: { uri: '%s', commandTimeout: 5s }\n".formatted(mysqlUri());
         }
         return yaml;
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.config.CodeSettings;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.OperatorGroup;
@@ -22,6 +23,9 @@ record NextStep(String user, Path file) {
             Pattern.compile("systemctl [a-z]+ indexer-coordinator|indexer-coordinator(?= [a-z])");
 
     static NextStep ofThisProcess(Configuration configuration) {
+        if (configuration.file().equals(CodeSettings.NO_FILE)) {
+            return new NextStep("", ConfigurationLoader.OF_SYSTEM); // There is no file to name with -c.
+        }
         return new NextStep(
                 OperatorGroup.of(configuration).isPresent() ? "" : System.getProperty("user.name", "root"),
                 configuration.file().toAbsolutePath());
