@@ -18,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -196,60 +197,117 @@ final class EmbeddingIT {
                 "./mvnw", "-B", "-q", "install:install-file", "-Dfile=" + thin, "-DpomFile=pom.xml"));
         Programs.run(new ProcessBuilder("cp", "-R", "docs/examples/embedding/.", folder.toString()));
 
-        ProcessBuilder example = new ProcessBuilder(
-                "./mvnw",
-                "-B",
-                "-q",
-                "-f",
-                folder.toString(),
-                "compile",
-                "exec:exec",
-                BUILD_CLASS_PATH,
-                "-Dmdep.outputFile=" + folder.resolve("classpath"));
-        example.environment().put("XDG_STATE_HOME", folder.toString());
-        assertThat(Programs.run(example.redirectErrorStream(true)))
-                .contains("report succeeded")
-                .doesNotContain("ERROR");
-        assertTakeoverBetweenExamples();
-    }
-
-    private void assertTakeoverBetweenExamples() throws Exception {
+        stores.redis().tell("PING");
+        stores.mysql().tell("DO 0");
+        Path libraries = folder.resolve("classpath");
         List<Process> started = new ArrayList<>();
         try {
-            started.add(startExample("app1", 600));
-            pollSlowly("the first node runs the handler", () -> output("app1").contains("page 1 of attempt 1"));
-            started.add(startExample("app2", 1));
-            pollSlowly("the second node skips its trigger", () -> output("app2").contains("trigger skipped"));
-            assertThat(output("app2")).doesNotContain("page 1");
+            started.add(startExample(
+                    "first",
+                    new ProcessBuilder(
+                            "./mvnw",
+                            "-B",
+                            "-q",
+                            "-f",
+                            folder.toString(),
+                            "compile",
+                            BUILD_CLASS_PATH,
+                            "exec:exec",
+                            "-Dmdep.outputFile=" + libraries)));
+            // Maven may have to download its plugins first.
+            eventually(
+                    "the example is built",
+                    Duration.ofMinutes(10),
+                    () -> Files.exists(libraries) || !started.get(0).isAlive());
+            assertThat(libraries).as(output("first")).exists();
+            pollSlowly("the first node runs the job", () -> output("first").contains("page 1 of attempt 1"));
+            String classPath = folder.resolve("target/classes") + ":" + Files.readString(libraries);
+            started.add(startExample("second", Programs.java("-Dpages=1", "-cp", classPath, "example.Application")));
+            pollSlowly(
+                    "the second node skips its trigger", () -> output("second").contains("trigger skipped"));
+            assertThat(output("first")).doesNotContain("ERROR");
+            assertThat(output("second")).doesNotContain("page 1");
 
-            started.get(0).destroyForcibly();
-
-            pollSlowly("the second node takes over", () -> output("app2").contains("report succeeded"));
-            assertThat(output("app2")).contains("page 1 of attempt 2");
+            kill(started.get(0));
+            pollSlowly("the second node takes over", () -> output("second").contains("page 1 of attempt 2"));
+            eventually(
+                    "the run succeeds", () -> "succeeded".equals(stores.redis().outcome("report")));
         } finally {
-            started.forEach(process -> process.destroyForcibly().onExit().join());
+            started.forEach(EmbeddingIT::kill);
         }
     }
 
-    private Process startExample(String node, int pages) throws Exception {
-        Path directory = Files.createDirectory(folder.resolve(node));
-        Files.writeString(directory.resolve("coordinator.yaml"), stores.yaml(Setup.BOTH) + """
-                node: %s
-                http: { port: 0, token: not-a-secret }
-                lock: { ttl: 15s, heartbeat: 2s, killGrace: 1s }
-                indexers: { report: { command: [] } }
-                """.formatted(node));
-        String classPath = folder.resolve("target/classes") + ":" + Files.readString(folder.resolve("classpath"));
-        ProcessBuilder example = Programs.java("-Dpages=" + pages, "-cp", classPath, "example.Application");
-        example.environment().put("XDG_STATE_HOME", directory.toString());
-        return example.directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output").toFile())
+    private static void kill(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** All processes have the default node name and share a state directory, as they do in a first trial. */
+    private Process startExample(String name, ProcessBuilder example) throws Exception {
+        example.environment()
+                .putAll(Map.of(
+                        "REDIS_URL",
+                        stores.redisServer().uri(),
+                        "COORDINATOR_MYSQL_URI",
+                        stores.mysqlUri(),
+                        "COORDINATOR_REDIS_COMMAND_TIMEOUT",
+                        "5s",
+                        "COORDINATOR_MYSQL_COMMAND_TIMEOUT",
+                        "5s",
+                        "COORDINATOR_LOCK_TTL",
+                        "15s",
+                        "COORDINATOR_LOCK_HEARTBEAT",
+                        "2s",
+                        "COORDINATOR_LOCK_KILL_GRACE",
+                        "1s",
+                        "XDG_STATE_HOME",
+                        folder.toString()));
+        return example.redirectErrorStream(true)
+                .redirectOutput(folder.resolve(name).toFile())
                 .start();
     }
 
-    private String output(String node) throws Exception {
-        return Files.readString(folder.resolve(node).resolve("output"));
+    private String output(String name) throws Exception {
+        return Files.readString(folder.resolve(name));
+    }
+
+    @Test
+    void javaJobNeedsNoToolsOrStateDirectoryAndTheJvmExitsAfterClose() throws Exception {
+        for (String tool : List.of("bash", "busybox", "setsid", "perl")) {
+            Files.createSymbolicLink(folder.resolve(tool), Path.of("/bin/false"));
+        }
+        stores.redis().tell("PING");
+        ProcessBuilder program = Programs.java(
+                "-cp",
+                System.getProperty("java.class.path"),
+                OneRun.class.getName(),
+                stores.redisServer().uri());
+        program.environment().put("PATH", folder.toString());
+        program.environment()
+                .put(
+                        "XDG_STATE_HOME",
+                        Files.createFile(folder.resolve("no-directory")).toString());
+
+        assertThat(Programs.run(program.redirectErrorStream(true))).contains("no lock store; call");
+        assertThat(stores.redis().outcome("report")).isEqualTo("succeeded");
+    }
+
+    /** Exits only if both the failed start and {@code close} have closed their {@code Vertx}. */
+    static final class OneRun {
+        public static void main(String[] args) {
+            EmbeddedNode.Builder builder = EmbeddedNode.builder()
+                    .job("report", context -> context.log("done"))
+                    .set("stop.wait", "1m");
+            System.out.println(builder.start()
+                    .map("started")
+                    .otherwise(Throwable::getMessage)
+                    .await());
+            builder.redis(args[0])
+                    .set("redis.commandTimeout", "5s")
+                    .start()
+                    .compose(node -> node.trigger("report").compose(decision -> node.close()))
+                    .await();
+        }
     }
 
     private void compile(Release release, Path jar) {

@@ -65,12 +65,6 @@ final class ConfigurationExamplesTest {
     }
 
     @Test
-    void embeddingExampleLoads() throws IOException {
-        String yaml = Files.readString(Path.of("docs/examples/embedding/coordinator.yaml"));
-        assertThat(loader.of(yaml).indexers()).isNotEmpty();
-    }
-
-    @Test
     void kubernetesConfigMapLoads() throws IOException {
         String manifests = Files.readString(Path.of("conf/container/kubernetes.yaml"));
         assertThat(new Yaml().loadAll(manifests))
