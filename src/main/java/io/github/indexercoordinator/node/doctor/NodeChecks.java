@@ -4,6 +4,7 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.monitor.rules.HealthRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,10 @@ public final class NodeChecks {
         List<Finding> findings = new ArrayList<>();
         fleet.liveNodes().forEach(node -> findings.add(version(node, version)));
         if (fleet.nodes().isEmpty() && !fleet.isUnreadable()) {
-            findings.add(Finding.warning(
-                    NODES, "the list of nodes could not be read", "check the store user's permissions"));
+            String advice = fleet.stores().stream().allMatch(StoreStatus::isUp)
+                    ? "check the store user's permissions"
+                    : "fix the store that is down first";
+            findings.add(Finding.warning(NODES, "the list of nodes could not be read", advice));
         }
         if (lacksLocalNode(fleet)) {
             findings.add(Finding.warning(

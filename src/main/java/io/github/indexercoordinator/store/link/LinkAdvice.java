@@ -42,6 +42,9 @@ public enum LinkAdvice {
             case "1205" -> "a backup or another session has locked the table; see SHOW PROCESSLIST";
             case "1047" -> "connect to a Galera member that has quorum";
             case "READONLY", "1290" -> "point " + uriKey + " at the primary, or wait if a failover is in progress";
+            case "1036", "1836", "1874" ->
+                "point mysql.uri at the writer; a server with innodb_read_only, such as an Aurora reader, cannot hold locks";
+            case "1665" -> "set binlog_format=ROW on the server";
             case "TLS" -> "check " + caKey + ", the host name in " + uriKey + " and the client certificate";
             case "FILE" -> "make sure the file exists and the node's user can read it";
             case LinkFailure.LINKAGE -> LINKAGE;

@@ -136,4 +136,26 @@ final class NodeRulesTest {
         assertThat(NodeChecks.of(fleet, "0.3.1")).extracting(Finding::grade).containsOnly(Finding.Grade.OK);
         assertThat(NodeChecks.of(fleet, "0.4.0")).extracting(Finding::grade).containsOnly(Finding.Grade.WARNING);
     }
+
+    @Test
+    void doctorDoesNotBlamePermissionsWhileAStoreIsDown() throws Exception {
+        SnapshotBuilder builder = new SnapshotBuilder("");
+        builder.storeError = Optional.of("rejects writes");
+        FleetSnapshot read = builder.build();
+        FleetSnapshot withoutNodes = new FleetSnapshot(
+                read.at(),
+                read.configuration(),
+                read.database(),
+                read.stores(),
+                new SnapshotBuilder("").build().jobs(),
+                read.sharedLocks(),
+                Optional.empty(),
+                read.observer(),
+                read.skipped(),
+                read.silences(),
+                read.removed());
+        assertThat(NodeChecks.of(withoutNodes, "0.2.0"))
+                .extracting(Finding::advice)
+                .contains("fix the store that is down first");
+    }
 }

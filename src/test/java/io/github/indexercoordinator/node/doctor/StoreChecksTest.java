@@ -28,6 +28,8 @@ final class StoreChecksTest {
     @ParameterizedTest
     @CsvSource({
         "redis,MISCONF,'MISCONF Errors writing to the AOF file: No space left on device',free space on its disk",
+        "mysql,1036,Table is read only,point mysql.uri at the writer",
+        "mysql,1665,Cannot execute statement,set binlog_format=ROW",
         "redis,OOM,OOM command not allowed when used memory > maxmemory,free memory"
     })
     void theAdviceFitsTheFault(String store, String code, String why, String advice) {
