@@ -8,6 +8,7 @@ public final class Bench {
     private static final List<String> PARTS = List.of(
             "commands",
             "cycles",
+            "peers",
             "trigger",
             "handover",
             "fallback",
@@ -60,6 +61,7 @@ public final class Bench {
         return switch (name) {
             case "commands" -> new CommandsPart();
             case "cycles" -> new CyclesPart();
+            case "peers" -> new PeersPart();
             case "trigger" -> new TriggerPart();
             case "handover" -> new HandoverPart();
             case "fallback" -> new FallbackPart();

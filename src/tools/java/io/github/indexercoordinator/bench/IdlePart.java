@@ -2,6 +2,7 @@ package io.github.indexercoordinator.bench;
 
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import io.vertx.core.Vertx;
@@ -81,7 +82,7 @@ final class IdlePart implements Bench.Part {
             idle(node, MEASURED_SECONDS);
             Duration cpu = node.info().totalCpuDuration().orElseThrow().minus(cpuBefore);
             long mysqlRequests = mysqlRequests(mysql) - mysqlBefore - 1; // Without the query that counts them.
-            return new Load(monitoredRequests(site, redis), mysqlRequests, cpu);
+            return new Load(monitoredRequests(site.redis(), redis), mysqlRequests, cpu);
         } finally {
             site.stopNodes();
             vertx.close().await(10, TimeUnit.SECONDS);
@@ -125,16 +126,16 @@ final class IdlePart implements Bench.Part {
     }
 
     /** {@code Questions} omits the preparation of a statement, which is a round trip too. */
-    private static long mysqlRequests(MysqlProbe mysql) throws Exception {
+    static long mysqlRequests(MysqlProbe mysql) throws Exception {
         return Long.parseLong(
                 mysql.tell("SELECT CAST(SUM(variable_value) AS SIGNED) FROM information_schema.global_status"
                         + " WHERE variable_name IN ('QUESTIONS', 'COM_STMT_PREPARE')"));
     }
 
     /** Counts the commands that clients have sent, without those that scripts have run. */
-    private static long monitoredRequests(Site site, RespConnection monitor) throws IOException {
+    static long monitoredRequests(RedisProcess server, RespConnection monitor) throws IOException {
         String end = "end-of-measurement";
-        site.redis().ask("ECHO", end);
+        server.ask("ECHO", end);
         long requests = 0;
         for (String line = String.valueOf(monitor.read()); !line.contains(end); line = String.valueOf(monitor.read())) {
             if (!line.contains(" lua] ")) {

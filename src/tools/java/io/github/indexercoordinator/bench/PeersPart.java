@@ -1,0 +1,106 @@
+package io.github.indexercoordinator.bench;
+
+import io.github.indexercoordinator.bench.Contender.Round;
+import io.github.indexercoordinator.bench.PeerProcess.Kind;
+import io.github.indexercoordinator.testing.Site;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+
+/** Compares jobs that do nothing with db-scheduler, Quartz and a bare spawn. The contenders take turns in each round. */
+final class PeersPart implements Bench.Part {
+    private static final int WARM_UP_SECONDS = 8;
+    private static final int ROUNDS = 3;
+    private static final int ROUND_SECONDS = 3;
+    private static final int LATENCY_SAMPLES = 40;
+
+    private final Map<Kind, Contender> contenders = new EnumMap<>(Kind.class);
+    private final Map<Kind, List<Round>> rounds = new EnumMap<>(Kind.class);
+
+    @Override
+    public void measure(Site site, Report report) throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            for (Kind kind : Kind.values()) {
+                Contender contender = contenders.computeIfAbsent(kind, Contender::new);
+                contender.start(site, vertx);
+                contender.loop(WARM_UP_SECONDS);
+            }
+            for (int round = 0; round < ROUNDS; round++) {
+                for (var contender : contenders.entrySet()) {
+                    rounds.computeIfAbsent(contender.getKey(), kind -> new ArrayList<>())
+                            .add(contender.getValue().loop(ROUND_SECONDS));
+                }
+            }
+            for (var contender : contenders.entrySet()) {
+                report.row(contender.getKey().label, describe(contender.getKey(), contender.getValue()));
+            }
+            for (Kind ours : List.of(Kind.REDIS, Kind.MYSQL)) {
+                List.of(Kind.FETCH, Kind.LOCK_AND_FETCH, Kind.QUARTZ).forEach(peer -> compare(report, ours, peer));
+            }
+            compare(report, Kind.COMMAND, Kind.SPAWN);
+            idleMinute(report);
+        } finally {
+            contenders.values().forEach(Contender::close);
+            vertx.close().await(10, TimeUnit.SECONDS);
+        }
+    }
+
+    private Samples samples(Kind kind, ToDoubleFunction<Round> figure) {
+        return Samples.of(rounds.getOrDefault(kind, List.of()).stream()
+                .mapToDouble(figure)
+                .toArray());
+    }
+
+    private String describe(Kind kind, Contender contender) throws Exception {
+        double[] millis = new double[LATENCY_SAMPLES];
+        for (int i = 0; i < millis.length; i++) {
+            millis[i] = contender.latency(PeerProcess.JOBS.get(i));
+        }
+        Samples latency = Samples.of(millis);
+        // Counting slows Redis down, so it has a round of its own.
+        Callable<Long> requests = contender.countRequests();
+        double runs = (double) contender.loop(1).runs();
+        return "latency %.1f ms (p95 %.1f); %s runs/s; per run %s ms of CPU and %.1f requests"
+                .formatted(
+                        latency.median(),
+                        latency.quantile(0.95),
+                        samples(kind, Round::perSecond).spread("%.0f"),
+                        samples(kind, Round::cpuMillisPerRun).spread("%.2f"),
+                        requests.call() / runs);
+    }
+
+    private void compare(Report report, Kind ours, Kind peer) {
+        report.row(
+                ours.label + " against " + peer.label,
+                "rate × %.2f, CPU × %.1f"
+                        .formatted(
+                                samples(ours, Round::perSecond).median()
+                                        / samples(peer, Round::perSecond).median(),
+                                samples(ours, Round::cpuMillisPerRun).median()
+                                        / samples(peer, Round::cpuMillisPerRun).median()));
+    }
+
+    private void idleMinute(Report report) throws Exception {
+        Map<Kind, Callable<String>> results = new EnumMap<>(Kind.class);
+        for (var entry : contenders.entrySet()) {
+            Contender contender = entry.getValue();
+            Callable<Long> requests = contender.countRequests();
+            long cpu = contender.cpuMillis();
+            results.put(
+                    entry.getKey(),
+                    () -> requests.call() + " requests, " + (contender.cpuMillis() - cpu) + " ms of CPU");
+        }
+        TimeUnit.MINUTES.sleep(1);
+        for (var result : results.entrySet()) {
+            report.row(
+                    result.getKey().label + ", an idle minute",
+                    result.getValue().call());
+        }
+    }
+}
