@@ -30,6 +30,7 @@ final class HandlerLauncher implements HandlerHost {
     private final Vertx vertx;
     private final Map<String, JobHandler> handlers;
     private final CommandLauncher commands;
+    private final Set<String> jobs;
     private final BootClock clock;
     private final Map<String, HandlerRun> running = new ConcurrentHashMap<>();
 
@@ -42,11 +43,12 @@ final class HandlerLauncher implements HandlerHost {
         this.handlers = Map.copyOf(handlers);
         this.commands = commands;
         this.clock = clock;
+        jobs = Set.copyOf(handlers.keySet());
     }
 
     @Override
     public Set<String> jobs() {
-        return handlers.keySet();
+        return jobs;
     }
 
     @Override

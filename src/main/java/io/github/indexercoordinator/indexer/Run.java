@@ -44,6 +44,7 @@ final class Run implements Lease.Listener {
             "the output was not read to its end, because a process outside the run kept it open or the node was overloaded";
 
     private final RunStart start;
+    private final String id;
     private final IndexerSettings settings;
     private final RunResources resources;
     private final RunEvents events;
@@ -84,6 +85,7 @@ final class Run implements Lease.Listener {
             Timers timers,
             Executor context) {
         this.start = start;
+        id = start.id();
         this.settings = settings;
         this.resources = resources;
         this.events = events;
@@ -109,9 +111,9 @@ final class Run implements Lease.Listener {
                 .recover(this::fail)
                 .andThen(over -> {
                     if (settings.hasCommand()) {
-                        resources.tracker().ended(start.id());
+                        resources.tracker().ended(id);
                     }
-                    resources.outputs().end(start.id(), run().info().origin());
+                    resources.outputs().end(id, run().info().origin());
                 });
     }
 
@@ -144,7 +146,7 @@ final class Run implements Lease.Listener {
     JsonObject status() {
         String trigger = run().info().triggerId();
         return new JsonObject()
-                .put("runId", start.id())
+                .put("runId", id)
                 .put("fence", run().fence())
                 .put("triggerId", trigger.isEmpty() ? null : trigger)
                 .put("remainingMs", work.remaining().toMillis());
@@ -237,7 +239,7 @@ final class Run implements Lease.Listener {
         String lockKey = resources.lockKey().apply(settings.id());
         environment.putAll(CommandEnvironment.of(settings.id(), run(), lockKey));
         return new GuardedCommand(
-                start.id(),
+                id,
                 words,
                 Optional.of(directory()),
                 environment,
@@ -255,7 +257,7 @@ final class Run implements Lease.Listener {
         }
         if (ending.outputCut()) {
             output.log(Level.WARN).log(OUTPUT_CUT);
-            resources.outputs().markPartial(start.id(), OUTPUT_CUT);
+            resources.outputs().markPartial(id, OUTPUT_CUT);
         }
         if (stopOutcome == null && ending.byItself()) {
             return host.onContext(plan.ended(ending.exitCode())).compose(this::executeStep);
@@ -359,7 +361,7 @@ final class Run implements Lease.Listener {
     }
 
     private Future<Void> release() {
-        resources.outputs().close(start.id());
+        resources.outputs().close(id);
         RunOutcome outcome = outcome();
         CoordinatorEvent.Released released = events.released(
                 run(), work.stores(), outcome, result, worked, age(), output.tail(outcome), work.killedChildren());

@@ -5,7 +5,7 @@ import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,10 @@ import java.util.function.Supplier;
  */
 public final class RunOutputs {
     private final BootClock clock;
-    private final Map<String, Output> outputs = new LinkedHashMap<>();
+    private final Map<String, Output> outputs = new HashMap<>();
+    // Run ids, in the order of their ends.
+    private final Set<String> ended = new LinkedHashSet<>();
+    private final Set<String> frequent = new LinkedHashSet<>();
 
     private final Archive archive;
     private final boolean logged;
@@ -68,8 +71,6 @@ public final class RunOutputs {
         private volatile Duration last = clock.now();
         private final Set<String> omissions = new LinkedHashSet<>();
         private boolean open = true;
-        private boolean over;
-        private boolean frequent;
 
         private Supplier<String> unfinished = () -> "";
 
@@ -132,23 +133,20 @@ public final class RunOutputs {
     public synchronized void end(String runId, TriggerOrigin origin) {
         close(runId);
         archive.end(runId);
-        Output output = outputs.remove(runId);
-        if (output != null) {
-            output.over = true;
-            output.frequent = origin == TriggerOrigin.CHANGELOG;
-            outputs.put(runId, output);
+        if (outputs.containsKey(runId)) {
+            ended.add(runId);
+            if (origin == TriggerOrigin.CHANGELOG) {
+                frequent.add(runId);
+            }
         }
-        List<String> ended = outputs.entrySet().stream()
-                .filter(each -> each.getValue().over)
-                .map(Map.Entry::getKey)
-                .toList();
         if (ended.size() > Limits.OUTPUTS) {
             // Frequent runs may use only a quarter of the space.
-            List<String> frequent = outputs.entrySet().stream()
-                    .filter(each -> each.getValue().frequent)
-                    .map(Map.Entry::getKey)
-                    .toList();
-            outputs.remove((frequent.size() > Limits.OUTPUTS / 4 ? frequent : ended).get(0));
+            String oldest = (frequent.size() > Limits.OUTPUTS / 4 ? frequent : ended)
+                    .iterator()
+                    .next();
+            outputs.remove(oldest);
+            ended.remove(oldest);
+            frequent.remove(oldest);
         }
     }
 
