@@ -14,6 +14,7 @@ namespace IndexerCoordinator\Cron;
 final class Imports
 {
     private const TABLE = 'importexport_importdata';
+    private const STOCK = 'cataloginventory_stock_item';
     /** The age at which an unfinished bunch is first examined. This is repeated whenever its age has doubled. */
     private const FIRST_EXAMINATION = 60;
     /** From this age on, Magento deletes an unfinished bunch too. */
@@ -26,7 +27,7 @@ final class Imports
         'catalog_product_bundle_option' => '* FROM %s WHERE parent_id',
         'catalog_product_bundle_selection' => '* FROM %s WHERE parent_product_id',
         'downloadable_link_price' => '* FROM %s JOIN {downloadable_link} USING (link_id) WHERE product_id',
-        'cataloginventory_stock_item' => 'product_id, is_in_stock, manage_stock, backorders FROM %s WHERE product_id',
+        self::STOCK => 'product_id, is_in_stock, manage_stock, backorders FROM %s WHERE product_id',
         'catalog_product_option_price' => '* FROM {catalog_product_option} LEFT JOIN %s USING (option_id)'
             . ' WHERE product_id',
         'catalog_product_option_type_price' => '* FROM %s JOIN {catalog_product_option_type_value}'
@@ -109,9 +110,14 @@ final class Imports
             return [[], $state];
         }
         $products = $this->products->withSkus($this->skus($bunch), savedSince: $state['checked']);
+        if (!$products) {
+            return [[], ['age' => 2 * $age] + $state];
+        }
+        $linkIds = $this->products->linkIds($products);
         $written = [$products];
         foreach (array_filter(self::LATE_WRITES, $this->database->hasTable(...), ARRAY_FILTER_USE_KEY) as $in => $sql) {
-            $written[] = $this->database->rows(sprintf("SELECT $sql IN (?)", '{' . $in . '}'), $products);
+            $ids = $in === self::STOCK ? $products : $linkIds;
+            $written[] = $this->database->rows(sprintf("SELECT $sql IN (?)", '{' . $in . '}'), $ids);
         }
         $digest = md5(serialize($written));
         return [$digest === $state['digest'] ? [] : $products, ['age' => 2 * $age, 'digest' => $digest] + $state];

@@ -110,6 +110,16 @@ final class Products
     }
 
     /**
+     * @param list<int> $products
+     * @return list<int> their values in the link column
+     */
+    public function linkIds(array $products): array
+    {
+        $sql = "SELECT {$this->linkColumn()} FROM {catalog_product_entity} WHERE entity_id IN (?)";
+        return $this->select($sql, $products);
+    }
+
+    /**
      * @param list<int> $categories
      * @return list<int> the products of these categories and of their descendants
      */

@@ -34,13 +34,18 @@ final class RemovedLinks
         }
         $products = new Products($this->database);
         $links = $products->links();
-        $sql = 'SELECT id % ' . self::BUCKETS . " AS bucket, BIT_XOR(CRC32(MD5(CONCAT(id, '/', other)))) AS checksum"
+        $newest = $this->database->ids('SELECT MAX(entity_id) FROM {catalog_product_entity}')[0];
+        $known = $state['newest'] ?? $newest;
+        $hash = "CRC32(MD5(CONCAT(id, '/', other)))";
+        // The comparison leaves out the links of new products, which would queue every product in their buckets.
+        $sql = 'SELECT id % ' . self::BUCKETS . " AS bucket, BIT_XOR($hash) AS checksum,"
+            . " BIT_XOR(IF(GREATEST(id, other) <= $known, $hash, 0)) AS of_known"
             . " FROM (SELECT entity_id AS id, child_id AS other FROM $links"
             . " UNION ALL SELECT child_id, entity_id FROM $links) ends GROUP BY 1";
-        $new = array_map('intval', array_column($this->database->rows($sql, []), 'checksum', 'bucket'));
+        $buckets = $this->database->rows($sql, []);
         if (isset($state['time'])) {
             $old = $this->database->flag(self::CHECKSUMS);
-            $changed = array_keys(array_diff_assoc($old, $new));
+            $changed = array_keys(array_diff_assoc($old, array_column($buckets, 'of_known', 'bucket')));
             // A link that was added and removed between two comparisons shows only in the parent's time of saving.
             $queue($this->database->ids(
                 'SELECT entity_id FROM {catalog_product_entity} WHERE entity_id % ' . self::BUCKETS . ' IN (?)'
@@ -48,7 +53,7 @@ final class RemovedLinks
                 $changed
             ));
         }
-        $this->database->setFlag(self::CHECKSUMS, $new);
-        $this->database->setFlag(self::STATE, ['due' => false, 'time' => $now]);
+        $this->database->setFlag(self::CHECKSUMS, array_map('intval', array_column($buckets, 'checksum', 'bucket')));
+        $this->database->setFlag(self::STATE, ['due' => false, 'time' => $now, 'newest' => $newest]);
     }
 }

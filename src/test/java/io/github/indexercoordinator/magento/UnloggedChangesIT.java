@@ -75,6 +75,35 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
+    void linksOfNewProductsQueueNoProductThatSharesTheirChecksum() throws Exception {
+        sql("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price) VALUES
+                  (100001, 'sku-100001', 1), (100100, 'sku-100100', 1);
+                INSERT INTO m2_catalog_product_relation VALUES (100100, 100001)""");
+        check(100100);
+        sql("UPDATE m2_importexport_importdata SET is_processed = 1");
+        assertThat(pricedAt(60)).containsExactlyInAnyOrder(100001, 100100);
+
+        sql("DELETE FROM m2_catalog_product_entity WHERE entity_id = 100100");
+        shop.change(PRICE, 100100);
+        watchRun();
+        assertThat(pricedAt(120)).as("the new link was recorded").contains(100001);
+    }
+
+    @Test
+    void linksOfAKilledImportAreFoundByRowIdInAdobeCommerce() throws Exception {
+        sql("""
+                CREATE TABLE m2_sequence_product (sequence_value INT);
+                ALTER TABLE m2_catalog_product_entity ADD row_id INT AS (entity_id + 9000);
+                UPDATE m2_catalog_product_relation SET parent_id = 9100""");
+        check(7);
+        save(7);
+        assertThat(pricedAt(60)).containsExactly(7);
+        sql("INSERT INTO m2_catalog_product_relation VALUES (9007, 8)");
+        assertThat(pricedAt(120)).containsExactlyInAnyOrder(7, 8);
+    }
+
+    @Test
     void deletedProductLeavesTheIndexesAndItsParent() throws Exception {
         sql("DELETE FROM m2_catalog_product_entity WHERE entity_id = 1; DELETE FROM m2_catalog_product_relation");
         shop.change(PRICE, 1);
