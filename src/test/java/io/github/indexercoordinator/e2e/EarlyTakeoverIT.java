@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.NodeProcess;
@@ -60,6 +61,7 @@ final class EarlyTakeoverIT {
                 + jobs.indent(2);
     }
 
+    @CanIgnoreReturnValue
     private NodeProcess start() throws Exception {
         NodeProcess node = NodeProcess.start("web1", folder, settings);
         nodes.add(node);

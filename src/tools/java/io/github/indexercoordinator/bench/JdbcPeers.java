@@ -137,6 +137,7 @@ final class JdbcPeers {
         };
     }
 
+    @SuppressWarnings("unchecked") // JobStoreTX overrides a generic method with a raw type.
     private JobStoreTX quartzStore() {
         DBConnectionManager.getInstance().addConnectionProvider("pool", new ConnectionProvider() {
             @Override
