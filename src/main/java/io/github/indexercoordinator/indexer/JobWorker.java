@@ -239,6 +239,7 @@ public final class JobWorker {
                     .ifPresent(answer -> triggers.answerRefused(answer, QueueReason.RECOVERY, Optional.empty()));
             retryIn(recovering.retryIn());
         } else if (outcome instanceof RaceOutcome.Unavailable unavailable) {
+            triggers.skipOverdue();
             retryIn(unavailable.retryIn());
         }
         if (phase == NodePhase.STOPPING) {
@@ -311,7 +312,6 @@ public final class JobWorker {
     }
 
     private void retryIn(Duration delay) {
-        triggers.skipOverdue();
         polls.schedule(policy -> policy.afterUndecidedRace(delay));
     }
 

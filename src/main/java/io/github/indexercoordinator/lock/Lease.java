@@ -166,13 +166,21 @@ public final class Lease {
 
     /** Starts the heartbeats. */
     public void start() {
-        parts.forEach(part -> renewIn(part, part.end == null ? RETRY : lockTerms.heartbeat()));
+        parts.forEach(part -> renewIn(part, part.end == null ? RETRY : untilHeartbeat(part.end)));
         scheduleDeadline();
     }
 
     /** Renews without waiting for the next heartbeat, because a store may have lost the locks. */
     public void renewNow() {
         parts.stream().filter(part -> !part.awaitingReply).forEach(part -> renewIn(part, Duration.ZERO));
+    }
+
+    /** A heartbeat comes early if the last write has waited so long in this node's queue that the lease is short. */
+    private Duration untilHeartbeat(Duration leaseEnd) {
+        Duration took = clock.now().minus(leaseEnd.minus(lockTerms.lease()));
+        return took.compareTo(stores.longestTimeout()) <= 0
+                ? lockTerms.heartbeat()
+                : Collections.max(List.of(Duration.ZERO, lockTerms.heartbeat().minus(took)));
     }
 
     private void renewIn(StoreLease part, Duration delay) {
@@ -236,7 +244,7 @@ public final class Lease {
         } else if (answer.result().applied()) {
             part.end = sent.plus(lockTerms.lease());
             recordCopy(part, written);
-            renewIn(part, lockTerms.heartbeat());
+            renewIn(part, untilHeartbeat(sent.plus(lockTerms.lease())));
             scheduleDeadline();
             listener.renewed(validUntil());
         } else {

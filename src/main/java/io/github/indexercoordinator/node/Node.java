@@ -46,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -57,7 +58,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Node implements StoreHealth.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
 
     final EventJson json;
     final MeterRegistry meters;
@@ -131,10 +131,15 @@ final class Node implements StoreHealth.Listener {
         magento.showBacklogs(metrics, live);
         metrics.setDisabled(live.jobs().values());
 
-        Supplier<TriggerRouter> routers =
-                () -> new TriggerRouter(vertx.eventBus(), DECISION_TIMEOUT, metrics.and(traces));
+        Function<Duration, TriggerRouter> routers =
+                timeout -> new TriggerRouter(vertx.eventBus(), timeout, metrics.and(traces));
         followUps = new FollowUpVerticle(
-                profile, live, stores.ledgers(), stores.operations(), routers.get(), host.wallClock());
+                profile,
+                live,
+                stores.ledgers(),
+                stores.operations(),
+                routers.apply(TriggerSources.DECISION_TIMEOUT),
+                host.wallClock());
         pings = new PingVerticle(live, stores.operations());
         failedRuns = new FailedRuns(live, stores.records(), history.outputs()::of);
         events = new EventRouter(

@@ -20,17 +20,24 @@ import io.github.indexercoordinator.trigger.redis.RedisTriggerVerticle;
 import io.github.indexercoordinator.trigger.redis.RedlockDeduplicator;
 import io.vertx.core.Deployable;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Builds the verticles through which a node receives triggers: the event bus, Redis pub/sub and the schedules. */
 final class TriggerSources {
+    /** Lets a trigger wait for its turn in a burst, but ends before an event bus request's default timeout. */
+    static final Duration DECISION_TIMEOUT = Duration.ofSeconds(25);
+
+    /** HTTP and socket clients get a reply sooner. Their trigger stays pending. */
+    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(5);
+
     private final LiveConfiguration live;
-    private final Supplier<TriggerRouter> routers;
+    private final Function<Duration, TriggerRouter> routers;
     private final ForeignMessages foreignMessages;
     private final EventJson json;
     private final InstantSource wallClock;
@@ -42,7 +49,7 @@ final class TriggerSources {
     /** @param routers creates a router for each source, so that a flood from one does not delay the others */
     TriggerSources(
             LiveConfiguration live,
-            Supplier<TriggerRouter> routers,
+            Function<Duration, TriggerRouter> routers,
             EventRouter events,
             ForeignMessages foreignMessages,
             EventJson json,
@@ -77,7 +84,7 @@ final class TriggerSources {
                 new SecureRandom(),
                 configuration.namespace() + configuration.triggers().channel(),
                 parser,
-                newIntake(),
+                newIntake(DECISION_TIMEOUT),
                 List.of(eventChannels.channel()),
                 duplicates,
                 foreignMessages::accept);
@@ -85,21 +92,25 @@ final class TriggerSources {
 
     List<Deployable> verticles() {
         List<Deployable> verticles = new ArrayList<>();
-        verticles.add(new EventBusTriggerVerticle(parser, newIntake()));
+        verticles.add(new EventBusTriggerVerticle(parser, newIntake(DECISION_TIMEOUT)));
         verticles.addAll(subscriptions);
-        verticles.add(new ScheduleVerticle(live, newIntake(), wallClock));
+        verticles.add(new ScheduleVerticle(live, newIntake(DECISION_TIMEOUT), wallClock));
         return verticles;
     }
 
-    /** The entry point for one more source of triggers. */
+    /** The entry point for one more source of triggers, whose clients wait for the reply. */
     TriggerIntake newIntake() {
-        return new TriggerIntake(routers.get(), rejections, json);
+        return newIntake(CLIENT_TIMEOUT);
+    }
+
+    private TriggerIntake newIntake(Duration timeout) {
+        return new TriggerIntake(routers.apply(timeout), rejections, json);
     }
 
     TriggerRoutes httpRoutes(Readiness readiness) {
         return new TriggerRoutes(
                 parser,
-                routers.get(),
+                routers.apply(CLIENT_TIMEOUT),
                 rejections,
                 readiness,
                 () -> UUID.randomUUID().toString());

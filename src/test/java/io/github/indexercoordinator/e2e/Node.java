@@ -207,4 +207,13 @@ final class Node {
                         .filter(FleetMonitor.class::isInstance)
                         .forEach(monitor -> answer(((FleetMonitor) monitor).stop()));
     }
+
+    /** Sends a trigger over the event bus. The result is its decision. */
+    Future<JsonObject> send(String job, String id) {
+        return vertx.eventBus()
+                .<JsonObject>request(
+                        "indexer.trigger",
+                        JsonObject.of("indexer", job, "id", id).encode())
+                .map(reply -> reply.body());
+    }
 }

@@ -25,6 +25,9 @@ public final class SilenceableStore implements LockStore {
     /** The same, but only for the writes that carry an event, such as a grant. */
     public volatile boolean eventRepliesLost;
 
+    /** Replies to writes wait for this. */
+    public volatile Future<?> writeReplies = Future.succeededFuture();
+
     /** Whether it tells events. */
     public volatile boolean announces;
     /** What it was to tell, in order. */
@@ -146,7 +149,7 @@ public final class SilenceableStore implements LockStore {
         return unlessSilent(() -> store.write(write).compose(view -> {
             write.event().filter(event -> view.applied()).ifPresent(event -> told.add(event.name()));
             boolean lost = answersLost || (eventRepliesLost && write.event().isPresent());
-            return lost ? Future.failedFuture("no answer") : Future.succeededFuture(view);
+            return lost ? Future.failedFuture("no answer") : writeReplies.map(view);
         }));
     }
 

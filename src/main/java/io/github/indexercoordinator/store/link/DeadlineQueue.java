@@ -8,8 +8,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Promises in the order in which they must be kept, under one timer for all: a timer for each would cost more than the command. Used on
- * the link's context only.
+ * Times the replies of a connection that answers in order. A request's time starts when the previous one is answered,
+ * so waiting behind our own requests is not a timeout. One timer serves all. Used on the link's context only.
  */
 final class DeadlineQueue {
     private static final long NO_TIMER = -1;
@@ -17,10 +17,11 @@ final class DeadlineQueue {
     private final Vertx vertx;
     private final Duration limit;
     private final Runnable overdue;
-    private final Deque<Awaited> queue = new ArrayDeque<>();
+    private final Deque<Promise<?>> queue = new ArrayDeque<>();
     private long timer = NO_TIMER;
 
-    private record Awaited(Promise<?> promise, long deadline) {}
+    /** For the oldest unanswered request. */
+    private long deadline;
 
     /** @param overdue called when one has not been kept within the limit */
     DeadlineQueue(Vertx vertx, Duration limit, Runnable overdue) {
@@ -30,8 +31,11 @@ final class DeadlineQueue {
     }
 
     void add(Promise<?> promise) {
-        letGo();
-        queue.addLast(new Awaited(promise, System.nanoTime() + limit.toNanos()));
+        if (isEmpty()) {
+            restart();
+        }
+        queue.addLast(promise);
+        promise.future().onComplete(replied -> letGo());
         if (timer == NO_TIMER) {
             arm(limit.toNanos());
         }
@@ -45,29 +49,39 @@ final class DeadlineQueue {
 
     /** Answers may be large, and many may come before the first of them would have been late. */
     private void letGo() {
-        while (!queue.isEmpty() && queue.getFirst().promise().future().isComplete()) {
+        while (!queue.isEmpty() && queue.getFirst().future().isComplete()) {
             queue.removeFirst();
+            restart();
         }
     }
 
     /** Fails all that is not answered. */
     void fail(LinkFailure cause) {
         vertx.cancelTimer(timer);
-        for (@Nullable Awaited next = queue.pollFirst(); next != null; next = queue.pollFirst()) {
-            next.promise().tryFail(cause);
+        for (@Nullable Promise<?> next = queue.pollFirst(); next != null; next = queue.pollFirst()) {
+            next.tryFail(cause);
         }
     }
 
-    private void arm(long nanos) {
-        timer = vertx.setTimer(Math.max(1, nanos / 1_000_000 + 1), id -> look());
+    private void restart() {
+        deadline = System.nanoTime() + limit.toNanos();
     }
 
-    private void look() {
+    private void arm(long nanos) {
+        timer = vertx.setTimer(Math.max(1, nanos / 1_000_000 + 1), id -> look(this::lookOnceMore));
+    }
+
+    /** If this process has stalled, the reply may be in the socket already. */
+    private void lookOnceMore() {
+        timer = vertx.setTimer(1, id -> look(overdue));
+    }
+
+    private void look(Runnable ifLate) {
         timer = NO_TIMER;
         if (!isEmpty()) {
-            long left = queue.getFirst().deadline() - System.nanoTime();
+            long left = deadline - System.nanoTime();
             if (left <= 0) {
-                overdue.run();
+                ifLate.run();
             } else {
                 arm(left);
             }

@@ -11,12 +11,20 @@ import java.util.random.RandomGenerator;
 
 /**
  * A session with MySQL or MariaDB that reconnects automatically. Thread-safe. Futures complete on the caller's context,
- * and fail with a {@link LinkFailure} after the command timeout, or immediately while the server is known to be down.
+ * and fail with a {@link LinkFailure} when the server exceeds the command timeout, or immediately while it is down.
  */
 public final class MysqlLink {
     private final Link<MysqlSession> link;
     private final MysqlAddress address;
     private final MysqlConnector connector;
+
+    /** The order in which waiting operations start. */
+    public enum Priority {
+        RENEWAL,
+        /** The lease is no longer renewed, and its run is repeated if it expires before the release. */
+        RELEASE,
+        NORMAL
+    }
 
     /**
      * Opens the session, and keeps it open until {@link #close()}.
@@ -96,12 +104,12 @@ public final class MysqlLink {
 
     /** Runs an operation of several statements on the link's context. No other operation runs between them. */
     public <T> Future<T> use(Function<MysqlSession, Future<T>> operation) {
-        return link.use(session -> session.operations().submit(() -> operation.apply(session)));
+        return use(Priority.NORMAL, operation);
     }
 
-    /** The same, ahead of the operations that are waiting in {@link #use}. */
-    public <T> Future<T> useUrgently(Function<MysqlSession, Future<T>> operation) {
-        return link.use(session -> session.operations().submitUrgent(() -> operation.apply(session)));
+    /** The same, ahead of the waiting operations with a lower priority. */
+    public <T> Future<T> use(Priority priority, Function<MysqlSession, Future<T>> operation) {
+        return link.use(session -> session.operations().submit(priority, () -> operation.apply(session)));
     }
 
     /** Reports a failed operation. The link reconnects if the thorough health check fails too. */

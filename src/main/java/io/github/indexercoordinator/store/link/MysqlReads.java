@@ -23,7 +23,7 @@ public final class MysqlReads {
         this.address = address;
     }
 
-    /** Runs one query. The server cancels it after the timeout, and the future fails after twice that at the latest. */
+    /** Runs one query. Once it is sent, the server cancels it after the timeout, and the future fails after twice that. */
     public Future<RowSet<Row>> query(String sql) {
         return use(session -> session.query(sql));
     }

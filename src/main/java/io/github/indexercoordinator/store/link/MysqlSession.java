@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.ClosedConnectionException;
 import io.vertx.sqlclient.Row;
@@ -12,8 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +38,7 @@ public final class MysqlSession extends Link.Session {
     private final SqlConnection connection;
     private final String tag;
     private final OperationQueue operations;
+    private final DeadlineQueue sent;
 
     /** A statement with its values kept apart from its text, so that no input becomes SQL. */
     public record Statement(String sql, Tuple values) {}
@@ -49,7 +49,9 @@ public final class MysqlSession extends Link.Session {
         this.disconnect = disconnect;
         this.connection = connection;
         this.tag = tag;
-        operations = new OperationQueue(vertx, address.timeout(), noResponse());
+        operations = new OperationQueue(
+                task -> vertx.runOnContext(hop -> task.run()), System::nanoTime, address.timeout(), noResponse());
+        sent = new DeadlineQueue(vertx, address.timeout(), () -> lose(LinkFailure.unknown(noResponse())));
         connection
                 .exceptionHandler(cause -> lose(LinkFailure.unknown("session lost: " + cause.getMessage())))
                 .closeHandler(end -> lose(LinkFailure.unknown("session closed by " + address.hostAndPort())));
@@ -123,10 +125,11 @@ public final class MysqlSession extends Link.Session {
         if (lost != null) {
             return Future.failedFuture(lost.beforeSending());
         }
-        return statement
-                .get()
-                .timeout(address.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                .recover(cause -> Future.failedFuture(failed(cause)));
+        Future<RowSet<Row>> request = statement.get();
+        Promise<RowSet<Row>> reply = Promise.promise();
+        sent.add(reply);
+        request.onSuccess(reply::tryComplete).onFailure(cause -> reply.tryFail(failed(cause)));
+        return reply.future();
     }
 
     private LinkFailure failed(Throwable cause) {
@@ -138,9 +141,7 @@ public final class MysqlSession extends Link.Session {
     }
 
     private LinkFailure failure(Throwable cause) {
-        if (cause instanceof TimeoutException) {
-            return LinkFailure.unknown(noResponse());
-        }
+
         return cause instanceof ClosedConnectionException
                 ? LinkFailure.unknown("session with " + title() + " lost before the response")
                 : MysqlErrors.of(cause);
@@ -154,5 +155,6 @@ public final class MysqlSession extends Link.Session {
     void close(LinkFailure cause) {
         operations.failWaiting(cause.beforeSending());
         disconnect.run();
+        sent.fail(LinkFailure.unknown(String.valueOf(cause.getMessage())));
     }
 }

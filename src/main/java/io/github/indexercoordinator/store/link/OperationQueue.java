@@ -1,48 +1,62 @@
 package io.github.indexercoordinator.store.link;
 
+import static java.util.Objects.requireNonNull;
+
+import io.github.indexercoordinator.store.link.MysqlLink.Priority;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs asynchronous operations one at a time, urgent ones first. An operation that has waited for most of its timeout
- * is never started. Under overload, each would otherwise start just in time to fail. Used on one context only.
+ * Runs asynchronous operations one at a time, by priority. Waiting is not a timeout while the operations ahead succeed
+ * in time. Each operation must limit its own duration. Used on one context only.
  */
 final class OperationQueue {
-    private final Vertx vertx;
-    private final Duration timeout;
+    /** Bounds the queue under permanent overload. With the default TTL, an older grant would have expired anyway. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+    private final Executor context;
+    private final LongSupplier nanoTime;
+    private final long timeoutNanos;
     private final String timeoutMessage;
-    private final Deque<Operation<?>> urgent = new ArrayDeque<>();
-    private final Deque<Operation<?>> normal = new ArrayDeque<>();
+    private final Map<Priority, Deque<Operation<?>>> waiting = new EnumMap<>(Priority.class);
+    private long progressAt;
     private boolean busy;
 
-    private record Operation<T>(Supplier<Future<T>> work, Promise<T> result) {
+    private record Operation<T>(Supplier<Future<T>> work, Promise<T> result, long submittedAt) {
         Future<T> start() {
-            return Future.succeededFuture()
-                    .compose(now -> work.get())
-                    .onSuccess(result::tryComplete)
-                    .onFailure(result::tryFail);
+            return Future.succeededFuture().compose(now -> work.get()).onComplete(result);
         }
     }
 
-    /** @param timeout for waiting and running together */
-    OperationQueue(Vertx vertx, Duration timeout, String timeoutMessage) {
-        this.vertx = vertx;
-        this.timeout = timeout;
+    /** @param timeout how long operations wait while none succeeds within that time */
+    OperationQueue(Executor context, LongSupplier nanoTime, Duration timeout, String timeoutMessage) {
+        this.context = context;
+        this.nanoTime = nanoTime;
+        this.timeoutNanos = timeout.toNanos();
         this.timeoutMessage = timeoutMessage;
+        progressAt = nanoTime.getAsLong();
+        for (Priority priority : Priority.values()) {
+            waiting.put(priority, new ArrayDeque<>());
+        }
     }
 
-    <T> Future<T> submit(Supplier<Future<T>> work) {
-        return add(normal, work);
-    }
-
-    <T> Future<T> submitUrgent(Supplier<Future<T>> work) {
-        return add(urgent, work);
+    <T> Future<T> submit(Priority priority, Supplier<Future<T>> work) {
+        Operation<T> operation = new Operation<>(work, Promise.promise(), nanoTime.getAsLong());
+        requireNonNull(waiting.get(priority)).addLast(operation);
+        if (!busy) {
+            startNext();
+        }
+        return operation.result().future();
     }
 
     /** Fails the operations that have not started. */
@@ -52,35 +66,40 @@ final class OperationQueue {
         }
     }
 
-    private <T> Future<T> add(Deque<Operation<?>> queue, Supplier<Future<T>> work) {
-        Operation<T> operation = new Operation<>(work, Promise.promise());
-        long startLimit = vertx.setTimer(Math.max(1, timeout.toMillis() * 3 / 4), due -> {
-            if (queue.remove(operation)) {
-                operation.result().tryFail(LinkFailure.notSent(timeoutMessage));
-            }
-        });
-        long endLimit = vertx.setTimer(
-                timeout.toMillis(), due -> operation.result().tryFail(LinkFailure.unknown(timeoutMessage)));
-        queue.addLast(operation);
-        if (!busy) {
-            startNext();
-        }
-        return operation.result().future().onComplete(done -> {
-            vertx.cancelTimer(startLimit);
-            vertx.cancelTimer(endLimit);
-        });
-    }
-
     private @Nullable Operation<?> poll() {
-        return urgent.isEmpty() ? normal.pollFirst() : urgent.pollFirst();
+        for (Deque<Operation<?>> queue : waiting.values()) {
+            if (!queue.isEmpty()) {
+                return queue.removeFirst();
+            }
+        }
+        return null;
     }
 
     private void startNext() {
         Operation<?> next = poll();
         busy = next != null;
         if (next != null) {
-            // Without the hop, many operations that complete immediately would overflow the stack.
-            next.start().onComplete(done -> vertx.runOnContext(hop -> startNext()));
+            long startedAt = nanoTime.getAsLong();
+            next.start().onComplete(done -> {
+                failOverdue(done, startedAt);
+                // Without the hop, many operations that complete immediately would overflow the stack.
+                context.execute(this::startNext);
+            });
+        }
+    }
+
+    private void failOverdue(AsyncResult<?> last, long startedAt) {
+        long now = nanoTime.getAsLong();
+        if (last.succeeded() && now - startedAt < timeoutNanos) {
+            progressAt = now;
+        }
+        boolean stalled = now - progressAt >= timeoutNanos;
+        long limit = stalled ? timeoutNanos : MAX_WAIT.toNanos();
+        String message = stalled ? timeoutMessage : "overloaded: the request has waited a minute behind others";
+        for (Deque<Operation<?>> queue : waiting.values()) {
+            while (!queue.isEmpty() && now - queue.getFirst().submittedAt() >= limit) {
+                queue.removeFirst().result().tryFail(LinkFailure.notSent(message));
+            }
         }
     }
 }

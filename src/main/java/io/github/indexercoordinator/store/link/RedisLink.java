@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to Redis that reconnects automatically. Thread-safe. Futures complete on the caller's context, and fail
- * with a {@link LinkFailure} after the command timeout, or immediately while the server is known to be down.
+ * with a {@link LinkFailure} when the server exceeds the command timeout, or immediately while it is down.
  */
 public final class RedisLink {
     private final Link<RedisSession> link;

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to a Redis primary. Every command completes or fails within the timeout. A timeout closes the
+ * One connection to a Redis primary. Each reply must follow the last within the timeout. A timeout closes the
  * connection, because later replies are blocked too. So does demotion to a replica, because Redis keeps its clients
  * connected. Used on the link's context only.
  */

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.store.link.LinkListener;
 import io.github.indexercoordinator.store.link.LinkPair;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlLink;
+import io.github.indexercoordinator.store.link.MysqlLink.Priority;
 import io.github.indexercoordinator.store.link.MysqlSession;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -17,7 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -73,7 +74,9 @@ public final class MysqlLockStore implements LockStore {
                 initializer::initialize,
                 writable.forReader(
                                 writes::isUp,
-                                () -> writes.use(session -> writable.routine().apply(session)))
+                                () -> writes.use(
+                                        Priority.RENEWAL,
+                                        session -> writable.routine().apply(session)))
                         .after(initializer::checkTable));
     }
 
@@ -135,23 +138,39 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<View> writeOnce(Write write) {
-        return writeUntil(write, System.nanoTime() + writes.address().timeout().toNanos())
-                .onFailure(writes::verify);
+        return writeWithin(write, writes.address().timeout().toNanos()).onFailure(writes::verify);
     }
 
     private static boolean isRenewal(Write write) {
         return write.acquires() && write.newLedger().equals(write.expectedLedger());
     }
 
-    private Future<View> writeUntil(Write write, long deadline) {
-        Function<MysqlSession, Future<View>> operation =
-                session -> session.requireWritable().compose(writable -> apply(session, write));
-        return (isRenewal(write) ? writes.useUrgently(operation) : writes.use(operation))
-                .recover(cause -> cause instanceof LinkFailure failure
-                                && CONTENTION.contains(failure.code())
-                                && System.nanoTime() < deadline
-                        ? writeUntil(write, deadline)
-                        : Future.failedFuture(cause));
+    /** Whether the stored ledger names the writer. Only a hint, which never changes the result of a write. */
+    private static boolean isByHolder(Write write) {
+        return write.expectedLedger().contains('"' + write.ownerToken() + '"');
+    }
+
+    /** A renewal changes the ledger if it brings state from another store. */
+    private static Priority priority(Write write) {
+        if (isRenewal(write) || isByHolder(write)) {
+            return write.acquires() ? Priority.RENEWAL : Priority.RELEASE;
+        }
+        return Priority.NORMAL;
+    }
+
+    /** Repeats a write after contention. Its time in the queue does not count. */
+    private Future<View> writeWithin(Write write, long nanos) {
+        AtomicLong startedAt = new AtomicLong(System.nanoTime());
+        return writes.use(priority(write), session -> {
+                    startedAt.set(System.nanoTime());
+                    return session.requireWritable().compose(writable -> apply(session, write));
+                })
+                .recover(cause -> {
+                    long left = nanos - (System.nanoTime() - startedAt.get());
+                    return cause instanceof LinkFailure failure && CONTENTION.contains(failure.code()) && left > 0
+                            ? writeWithin(write, left)
+                            : Future.failedFuture(cause);
+                });
     }
 
     private Future<View> apply(MysqlSession session, Write write) {

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.store.link;
 
+import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.vertx.core.Promise;
@@ -25,6 +27,23 @@ class DeadlineQueueTest {
             return answer.get() == null;
         });
         assertFalse(queue.isEmpty());
+    }
+
+    @Test
+    void limitCountsFromThePreviousReply(Vertx vertx) {
+        Promise<Long> overdueAt = Promise.promise();
+        Duration limit = Duration.ofMillis(200);
+        DeadlineQueue queue = new DeadlineQueue(vertx, limit, () -> overdueAt.complete(System.nanoTime()));
+
+        long repliedAt = answer(vertx.timer(1).compose(onContext -> {
+            Promise<Long> first = Promise.promise();
+            vertx.setTimer(100, due -> first.complete(System.nanoTime()));
+            queue.add(first);
+            queue.add(Promise.promise());
+            return first.future();
+        }));
+
+        assertThat(Duration.ofNanos(answer(overdueAt.future()) - repliedAt)).isGreaterThanOrEqualTo(limit);
     }
 
     private static WeakReference<byte[]> answered(DeadlineQueue queue) {
