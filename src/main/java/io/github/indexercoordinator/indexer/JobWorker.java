@@ -620,7 +620,7 @@ public final class JobWorker {
     }
 
     private PollPolicy pollPolicy() {
-        return new PollPolicy(setup.job().ttl(), setup.race().recoveryTime(), resources.receivesEvents(), pinned());
+        return new PollPolicy(setup.job().ttl(), setup.race().recoveryTime(), resources.receivesEvents());
     }
 
     private RunEvents events() {

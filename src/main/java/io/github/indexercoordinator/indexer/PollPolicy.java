@@ -10,9 +10,8 @@ import java.time.Duration;
  *
  * @param recoveryTime how long a live holder may need to restore a lock that a store has lost
  * @param receivesEvents whether other nodes' events arrive, which needs Redis
- * @param pinned whether this node may run the job although some others may not
  */
-record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents, boolean pinned) {
+record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     private static final Duration INTERVAL_WITHOUT_EVENTS = Duration.ofSeconds(3);
     private static final Duration INTERVAL_WHILE_STORE_IS_MISSING = Duration.ofSeconds(1);
 
@@ -131,9 +130,7 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents, b
 
     /** When a poll is due. All times are by the boot clock. */
     Duration dueAt(Poll poll, Duration jitter, Duration now, Duration lastPoll) {
-        // Without events, only polling finds the triggers that other nodes have stored for this one.
-        Duration delay = pinned && !receivesEvents ? shorter(poll.delay(), INTERVAL_WITHOUT_EVENTS) : poll.delay();
-        return shorter(now.plus(delay).plus(jitter), lastPoll.plus(ttl.multipliedBy(MAX_POSTPONED_TTLS)));
+        return shorter(now.plus(poll.delay()).plus(jitter), lastPoll.plus(ttl.multipliedBy(MAX_POSTPONED_TTLS)));
     }
 
     private static Duration shorter(Duration one, Duration other) {

@@ -6,6 +6,8 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PlacementTest {
     private static final String PINNED = "indexers: { a: { nodes: ['db*'] } }";
@@ -23,6 +25,19 @@ final class PlacementTest {
 
         assertThat(fleet.trigger("web1", "a", "t1")).isEqualTo("queued nodes");
         fleet.advanceSeconds(4);
+        assertThat(fleet.runs()).containsExactly("a@db1#1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 21, 22, 23, 24})
+    void storedTriggerStartsWithinThreeSecondsAfterAReloadHasRestrictedTheJob(int idleSeconds) throws Exception {
+        fleet.start("indexers: { a: {} }", "web1", "db1");
+        fleet.reload(PINNED);
+        fleet.advanceSeconds(idleSeconds);
+
+        fleet.trigger("web1", "a", "t1");
+        fleet.advanceSeconds(3);
+
         assertThat(fleet.runs()).containsExactly("a@db1#1");
     }
 

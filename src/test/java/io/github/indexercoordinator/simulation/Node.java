@@ -28,6 +28,7 @@ import io.github.indexercoordinator.indexer.RunSlots;
 import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.WorkHost;
 import io.github.indexercoordinator.indexer.followup.FollowUpLoop;
+import io.github.indexercoordinator.indexer.followup.PendingRunWatch;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
@@ -158,6 +159,8 @@ final class Node {
         made.values().forEach(JobWorker::start);
         if (fleet.followsUp()) {
             LockOperations locks = new LockOperations(stores());
+            List<IndexerSettings> jobs =
+                    Schedule.INDEXERS.stream().map(this::settings).toList();
             new FollowUpLoop(
                             NodeProfile.withoutHandlers("n" + id),
                             new LedgerCache(locks, clock()),
@@ -166,7 +169,16 @@ final class Node {
                             timers(),
                             wallClock(),
                             Duration.ofSeconds(3))
-                    .watch(Schedule.INDEXERS.stream().map(this::settings).toList());
+                    .watch(jobs);
+            if (fleet.redis() == 0) {
+                new PendingRunWatch(
+                                NodeProfile.withoutHandlers("n" + id),
+                                () -> jobs,
+                                new LedgerCache(locks, clock()),
+                                job -> indexer(job).onLedgerChanged(),
+                                timers())
+                        .start();
+            }
         }
         running().filter(this::survivesRestart).toList().forEach(this::resume);
         if (fleet.expiresEarly()) {

@@ -18,6 +18,7 @@ import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunResources;
 import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.followup.FollowUpLoop;
+import io.github.indexercoordinator.indexer.followup.PendingRunWatch;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerJson;
@@ -231,6 +232,13 @@ public final class VirtualFleet {
                     wallClock,
                     Duration.ofSeconds(1));
             followUps.watch(configuration);
+            new PendingRunWatch(
+                            NodeProfile.withoutHandlers(configuration.node()),
+                            () -> live.jobs().values(),
+                            new LedgerCache(operations(), time),
+                            id -> job(id).onLedgerChanged(),
+                            this)
+                    .start();
         }
 
         void reload(Configuration next) {

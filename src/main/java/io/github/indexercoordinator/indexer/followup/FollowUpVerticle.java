@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.RedisSettings;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.indexer.HeadStart;
+import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.time.VertxTimers;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node's {@link FollowUpLoop} and passes it events and configuration changes. */
+/** Runs a node's {@link FollowUpLoop}, and without Redis its {@link PendingRunWatch}. */
 public final class FollowUpVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(FollowUpVerticle.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
@@ -64,6 +65,15 @@ public final class FollowUpVerticle extends VerticleBase {
         loop = started;
         live.onChange(next -> context.runOnContext(hop -> started.watch(next)));
         started.watch(live.current());
+        if (!receivesEvents) {
+            new PendingRunWatch(
+                            node,
+                            () -> live.jobs().values(),
+                            ledgers,
+                            job -> IndexerVerticle.ledgerChanged(vertx.eventBus(), job),
+                            new VertxTimers(vertx))
+                    .start();
+        }
         return Future.succeededFuture();
     }
 

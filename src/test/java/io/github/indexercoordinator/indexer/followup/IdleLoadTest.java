@@ -6,6 +6,7 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,5 +29,20 @@ final class IdleLoadTest {
 
         // Each job also polls for a pending run once per TTL.
         assertThat(fleet.store().asked).hasValue(60 + JOBS);
+    }
+
+    @Test
+    void restrictedJobsShareOneRequestPerPoll(@TempDir Path folder) throws Exception {
+        VirtualFleet fleet = new VirtualFleet(folder);
+        String jobs = IntStream.range(0, JOBS)
+                .mapToObj("job%d: { nodes: [web1] }"::formatted)
+                .collect(Collectors.joining(", "));
+        fleet.start("jobs: { " + jobs + " }", "web1");
+        fleet.advanceSeconds(30);
+        fleet.store().asked.set(0);
+
+        fleet.advanceSeconds(60);
+
+        assertThat(fleet.store().asked).hasValue(24 + JOBS);
     }
 }
