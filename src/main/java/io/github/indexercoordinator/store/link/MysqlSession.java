@@ -25,7 +25,7 @@ public final class MysqlSession extends Link.Session {
     private static final Logger LOG = LoggerFactory.getLogger(MysqlSession.class);
 
     /** Read-splitting proxies send a plain SELECT to a replica, but one with FOR UPDATE to the primary. */
-    private static final String SELECT_READ_ONLY = "SELECT @@global.read_only FOR UPDATE";
+    private static final String READ_ONLY_COLUMN = "@@global.read_only FOR UPDATE";
 
     /** MariaDB 12 returns a word instead of a number. */
     private static final Set<String> READ_ONLY_VALUES = Set.of("1", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN");
@@ -98,19 +98,41 @@ public final class MysqlSession extends Link.Session {
      * CONNECTION_ADMIN or SUPER, although they never reach the primary. Succeeds if the value cannot be read.
      */
     public Future<Void> requireWritable() {
-        return query(SELECT_READ_ONLY).transform(reply -> {
+        return query("SELECT " + READ_ONLY_COLUMN).transform(reply -> {
             if (reply.failed()) {
                 return lost == null ? Future.succeededFuture() : Future.failedFuture(reply.cause());
             }
-            boolean readOnly =
-                    reply.result().stream().anyMatch(row -> READ_ONLY_VALUES.contains(String.valueOf(row.getValue(0))));
-            return readOnly
-                    ? Future.failedFuture(new LinkFailure(
-                            LinkFailure.Kind.REFUSED,
-                            READ_ONLY_ERROR,
-                            "the server has read_only set, as a replica or a demoted primary does"))
-                    : Future.succeededFuture();
+            return failIfReadOnly(reply.result());
         });
+    }
+
+    /**
+     * Runs a SELECT that has no FROM, and {@link #requireWritable()}, in one round trip. The SELECT may be repeated.
+     *
+     * @param onSelected called when the SELECT has succeeded, even if the server is read-only
+     */
+    public Future<Void> selectAndRequireWritable(Statement select, Runnable onSelected) {
+        return run(new Statement(select.sql() + ", " + READ_ONLY_COLUMN, select.values()))
+                .compose(
+                        rows -> {
+                            onSelected.run();
+                            return failIfReadOnly(rows);
+                        },
+                        cause -> run(select).compose(rows -> {
+                            onSelected.run();
+                            return requireWritable();
+                        }));
+    }
+
+    private static Future<Void> failIfReadOnly(RowSet<Row> rows) {
+        boolean readOnly =
+                rows.stream().anyMatch(row -> READ_ONLY_VALUES.contains(String.valueOf(row.getValue(row.size() - 1))));
+        return readOnly
+                ? Future.failedFuture(new LinkFailure(
+                        LinkFailure.Kind.REFUSED,
+                        READ_ONLY_ERROR,
+                        "the server has read_only set, as a replica or a demoted primary does"))
+                : Future.succeededFuture();
     }
 
     /** Kills another session of the same user. Never fails, since that session may be gone already. */

@@ -47,6 +47,8 @@ final class GetLocks {
     /** GET_LOCK is counted, so a session must not take it twice. */
     private static final String ACQUIRE = "IF(IS_USED_LOCK(?) = CONNECTION_ID(), 1, GET_LOCK(?, 0))";
 
+    private static final String RELEASE = "RELEASE_LOCK(?)";
+
     private final MysqlNames names;
     private final long idleSeconds;
     private final String markerPrefix;
@@ -196,21 +198,35 @@ final class GetLocks {
 
     /** Releases the token's locks, even if an operator has already revoked their rows. */
     Future<Void> release(MysqlSession session, Write write) {
-        return release(
-                session,
-                write.names().stream()
-                        .filter(name -> write.ownerToken().equals(admitted.get(name)))
-                        .toList());
+        return release(session, admittedFor(write));
     }
 
     /** Releases locks regardless of their token. */
     Future<Void> release(MysqlSession session, List<String> locks) {
         List<String> held = locks.stream().filter(heldBySession::contains).toList();
-        return matching(session, "RELEASE_LOCK(?)", held).map(released -> {
-            locks.forEach(heldBySession::remove);
-            locks.forEach(admitted::remove);
+        return matching(session, RELEASE, held).map(released -> {
+            forget(locks);
             return null;
         });
+    }
+
+    /** Releases the token's locks with the statement that checks {@code read_only}. */
+    Future<Void> releaseAndRequireWritable(MysqlSession session, Write write) {
+        List<String> locks = admittedFor(write);
+        return locks.isEmpty() || !heldBySession.containsAll(locks)
+                ? session.requireWritable().compose(writable -> release(session, locks))
+                : session.selectAndRequireWritable(select(RELEASE, locks), () -> forget(locks));
+    }
+
+    private List<String> admittedFor(Write write) {
+        return write.names().stream()
+                .filter(name -> write.ownerToken().equals(admitted.get(name)))
+                .toList();
+    }
+
+    private void forget(List<String> locks) {
+        locks.forEach(heldBySession::remove);
+        locks.forEach(admitted::remove);
     }
 
     /** Evaluates an expression for each lock, with its name for every placeholder, and returns those that yield 1. */
@@ -218,17 +234,21 @@ final class GetLocks {
         if (locks.isEmpty()) {
             return Future.succeededFuture(Set.of());
         }
-        int placeholders =
-                (int) expression.chars().filter(character -> character == '?').count();
-        List<String> values = new ArrayList<>();
-        locks.forEach(lock -> values.addAll(Collections.nCopies(placeholders, names.lock(lock))));
-        String sql = "SELECT " + String.join(", ", Collections.nCopies(locks.size(), expression));
-        return session.run(new Statement(sql, Tuple.wrap(values.toArray())))
+        return session.run(select(expression, locks))
                 .map(GetLocks::onlyRow)
                 .map(row -> IntStream.range(0, locks.size())
                         .filter(column -> Objects.equals(row.getInteger(column), 1))
                         .mapToObj(locks::get)
                         .collect(Collectors.toSet()));
+    }
+
+    private Statement select(String expression, List<String> locks) {
+        int placeholders =
+                (int) expression.chars().filter(character -> character == '?').count();
+        List<String> values = new ArrayList<>();
+        locks.forEach(lock -> values.addAll(Collections.nCopies(placeholders, names.lock(lock))));
+        String sql = "SELECT " + String.join(", ", Collections.nCopies(locks.size(), expression));
+        return new Statement(sql, Tuple.wrap(values.toArray()));
     }
 
     private static Row onlyRow(RowSet<Row> rows) {

@@ -163,7 +163,10 @@ public final class MysqlLockStore implements LockStore {
         AtomicLong startedAt = new AtomicLong(System.nanoTime());
         return writes.use(priority(write), session -> {
                     startedAt.set(System.nanoTime());
-                    return session.requireWritable().compose(writable -> apply(session, write));
+                    return write.acquires()
+                            ? session.requireWritable().compose(writable -> apply(session, write))
+                            : getLocks.releaseAndRequireWritable(session, write)
+                                    .compose(writable -> release(session, write));
                 })
                 .recover(cause -> {
                     long left = nanos - (System.nanoTime() - startedAt.get());
@@ -171,6 +174,18 @@ public final class MysqlLockStore implements LockStore {
                             ? writeWithin(write, left)
                             : Future.failedFuture(cause);
                 });
+    }
+
+    /** The usual release, of one lock by its holder, has a known result. */
+    private Future<View> release(MysqlSession session, Write write) {
+        if (write.names().size() > 1 || !write.newOwner().isEmpty() || !isByHolder(write)) {
+            return apply(session, write);
+        }
+        return session.run(statements.freeOne(write, names.row(write.names().get(0))))
+                .compose(result -> result.rowCount() > 0
+                        ? Future.succeededFuture(
+                                new View(true, clockOffset + monotonicMicros(), write.newLedger(), List.of(Lock.FREE)))
+                        : apply(session, write));
     }
 
     private Future<View> apply(MysqlSession session, Write write) {

@@ -24,6 +24,7 @@ final class Statements {
     private final String take;
     private final String takeOne;
     private final String free;
+    private final String freeOne;
     private final String identity;
     private final String sweep;
     private final String chosen;
@@ -35,6 +36,7 @@ final class Statements {
         take = file("take.sql");
         takeOne = file("take-one.sql");
         free = file("free.sql");
+        freeOne = file("free-one.sql");
         identity = file("identity.sql");
         sweep = file("sweep.sql");
         chosen = file("chosen.sql");
@@ -97,6 +99,10 @@ final class Statements {
 
     Statement write(Write write, List<String> rows) {
         return write.acquires() ? take(write, rows) : free(write, rows);
+    }
+
+    Statement freeOne(Write write, String row) {
+        return new Statement(freeOne, Tuple.of(write.newLedger(), row, write.expectedLedger(), write.ownerToken()));
     }
 
     private Statement take(Write write, List<String> rows) {

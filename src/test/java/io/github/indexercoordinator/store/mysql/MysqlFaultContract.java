@@ -38,6 +38,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -221,6 +222,31 @@ abstract class MysqlFaultContract {
             admin.tell("SET GLOBAL read_only = 0");
         }
         eventually("up again", () -> !isDown());
+    }
+
+    @Test
+    void releaseTakesTwoStatementsAndStillChecksReadOnly() throws Exception {
+        admin.tell("GRANT ALL ON *.* TO node");
+        String running = "{\"run\":\"a\"}";
+        Write grant = new Write(PRICE, "", running, "a", "a", TTL, Optional.empty());
+        Write release = new Write(PRICE, running, "", "a", "", Duration.ZERO, Optional.empty());
+        try (SqlProxy proxy = new SqlProxy(server.port())) {
+            MysqlLockStore store = open(uri(proxy.port()));
+            answer(store.write(grant));
+            List<String> executed = new CopyOnWriteArrayList<>();
+            proxy.beforeExecute(executed::add);
+
+            assertThat(answer(store.write(release)).locks()).containsExactly(LockStore.Lock.FREE);
+            assertThat(executed).filteredOn(values -> values.contains("price")).hasSize(2);
+            assertThat(admin.tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("1");
+
+            assertThat(answer(store.write(grant)).applied()).isTrue();
+            admin.tell("SET GLOBAL read_only = 1");
+            assertThatThrownBy(() -> answer(store.write(release))).hasMessageContaining("read_only");
+            assertThat(admin.tell("SELECT owner FROM indexer_lock")).isEqualTo("a");
+        } finally {
+            admin.tell("SET GLOBAL read_only = 0");
+        }
     }
 
     @Test
