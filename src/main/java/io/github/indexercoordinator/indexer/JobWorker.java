@@ -375,7 +375,10 @@ public final class JobWorker {
                 race(); // Another job has taken the turn that these triggers waited for.
             } else if (event instanceof LockWon && (thisJob || hasPendingWork())) {
                 // An event that was buffered during an outage says nothing about the lock's expiry.
-                polls.schedule(message.containsKey("late") ? PollPolicy::routine : PollPolicy::afterLockWon);
+                // No event postpones the retry of an undecided race.
+                boolean undecided = !racing() && setup.race().mayHoldPartialLocks();
+                polls.schedule(
+                        undecided || message.containsKey("late") ? PollPolicy::routine : PollPolicy::afterLockWon);
             } else if (event instanceof Queued queued && thisJob && (pinned() || isForOtherNodes(queued))) {
                 polls.schedule(PollPolicy::afterTriggerForOthers);
             } else if (event instanceof Released released && isPendingAfter(released)) {
