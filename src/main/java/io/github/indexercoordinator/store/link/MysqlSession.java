@@ -163,7 +163,6 @@ public final class MysqlSession extends Link.Session {
     }
 
     private LinkFailure failure(Throwable cause) {
-
         return cause instanceof ClosedConnectionException
                 ? LinkFailure.unknown("session with " + title() + " lost before the response")
                 : MysqlErrors.of(cause);
