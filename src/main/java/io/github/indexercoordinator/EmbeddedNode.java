@@ -12,14 +12,19 @@ import io.github.indexercoordinator.node.VertxRequirements;
 import io.github.indexercoordinator.trigger.EventBusTriggerVerticle;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * node at a time. Thread-safe.
  */
 public final class EmbeddedNode {
+    /** In a burst, a trigger can wait for its turn far longer than the event bus's default timeout. */
+    private static final Duration MAX_TRIGGER_WAIT = Duration.ofHours(1);
+
+    private final Set<Promise<JsonObject>> undecided = ConcurrentHashMap.newKeySet();
 
     private final Vertx vertx;
     private final boolean ownsVertx;
@@ -126,10 +135,22 @@ public final class EmbeddedNode {
         }
         JsonObject trigger =
                 JsonObject.of("indexer", name, "id", UUID.randomUUID().toString());
-        Future<JsonObject> decision = vertx.eventBus()
-                .<JsonObject>request(EventBusTriggerVerticle.ADDRESS, trigger)
-                .map(Message::body);
-        return ownsVertx ? detached(decision) : decision;
+        Promise<JsonObject> decision =
+                ownsVertx ? Promise.promise() : ((ContextInternal) vertx.getOrCreateContext()).promise();
+        undecided.add(decision);
+        vertx.eventBus()
+                .<JsonObject>request(
+                        EventBusTriggerVerticle.ADDRESS,
+                        trigger,
+                        new DeliveryOptions().setSendTimeout(MAX_TRIGGER_WAIT.toMillis()))
+                .onComplete(reply -> undecided.remove(decision))
+                .onSuccess(reply -> decision.tryComplete(reply.body()))
+                .onFailure(decision::tryFail);
+        return decision.future();
+    }
+
+    private void failUndecided() {
+        undecided.forEach(decision -> decision.tryFail(new IllegalStateException("the node is closed")));
     }
 
     /** {@return the port of the HTTP API and the dashboard, or 0 if the node has no HTTP server} */
@@ -150,6 +171,7 @@ public final class EmbeddedNode {
         if (closed == null) {
             Future<Void> stopped =
                     vertx.deploymentIDs().contains(deployment) ? vertx.undeploy(deployment) : Future.succeededFuture();
+            stopped = stopped.andThen(done -> failUndecided());
             closed = ownsVertx ? detached(stopped).eventually(vertx::close) : stopped;
         }
         return closed;
@@ -241,7 +263,8 @@ public final class EmbeddedNode {
          */
         @CanIgnoreReturnValue
         public Builder job(String name, BlockingJob job) {
-            if (handlers.putIfAbsent(name, new InterruptingHandler(requireNonNull(job, "job"))) != null) {
+            if (handlers.putIfAbsent(requireNonNull(name, "name"), new InterruptingHandler(requireNonNull(job, "job")))
+                    != null) {
                 throw new IllegalArgumentException("the job " + name + " was added twice");
             }
             settings = settings.withHandler(name);

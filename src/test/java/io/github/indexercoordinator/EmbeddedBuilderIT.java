@@ -9,6 +9,7 @@ import io.github.indexercoordinator.compatibility.TestStores;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -184,5 +185,22 @@ final class EmbeddedBuilderIT {
                 mayReturn.acquireUninterruptibly();
             }
         }
+    }
+
+    @Test
+    void closeFailsATriggerThatStillWaits() {
+        EmbeddedNode node = answer(builder.set("redis.topology", "none")
+                .job("report", context -> {})
+                .start());
+        vertx.eventBus().addInboundInterceptor(delivery -> {
+            if (!delivery.message().address().equals("indexer.trigger")) {
+                delivery.next();
+            }
+        });
+        Future<JsonObject> waiting = node.trigger("report");
+
+        answer(node.close());
+
+        assertThat(waiting.cause()).hasMessage("the node is closed");
     }
 }
