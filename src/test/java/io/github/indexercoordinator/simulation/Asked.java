@@ -18,6 +18,8 @@ final class Asked {
     /** Whether nothing need come of it: a pause, a revocation, another program's lock. */
     boolean excused;
 
+    boolean revokedRunHeldLock;
+
     Asked(String indexer, @Nullable String id) {
         this.indexer = indexer;
         this.id = id;

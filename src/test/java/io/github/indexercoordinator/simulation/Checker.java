@@ -21,6 +21,7 @@ final class Checker {
 
     final PolicyChecker policies;
 
+    private final Set<String> revoked = new HashSet<>();
     private final World world;
     private final Fleet fleet;
     private final List<Server> servers;
@@ -55,6 +56,11 @@ final class Checker {
         trigger.at = world.now();
         LongSummaryStatistics clocks = servers.stream().mapToLong(Server::clock).summaryStatistics();
         trigger.apart = clocks.getMax() - clocks.getMin();
+        trigger.revokedRunHeldLock = servers.stream()
+                .flatMap(server -> Schedule.locks(server).stream())
+                .filter(lock -> revoked.contains(lock.owner()))
+                .anyMatch(lock -> commands.stream()
+                        .anyMatch(run -> run.token.equals(lock.owner()) && run.indexer.equals(trigger.indexer)));
         triggers.add(trigger);
     }
 
@@ -253,6 +259,8 @@ final class Checker {
             findings.note("trigger within the difference of two clocks of a run's begin");
         } else if (contentWithTheLast(asked)) {
             findings.note("skip: content with a run that was over, not yet released");
+        } else if (metUnrevokedLock(asked)) {
+            findings.note("skip: held by a revoked run, in a store that missed the revocation");
         } else if (forgottenSince(asked.at)) {
             findings.note("trigger lost, for a store forgot");
         } else {
@@ -273,6 +281,15 @@ final class Checker {
                         .filter(run -> !run.exec && run.indexer.equals(asked.indexer) && run.byItself)
                         .anyMatch(run -> run.endedAt < asked.at
                                 && servers.stream().anyMatch(server -> tenures.stood(run, server, asked.at)));
+    }
+
+    void revoked(String token) {
+        revoked.add(token);
+    }
+
+    /** With whenBusy: skip, triggers are dropped until the run's release, and this store showed an ordinary run. */
+    private boolean metUnrevokedLock(Asked asked) {
+        return !fleet.queue() && asked.answers.toString().contains("skipped held") && asked.revokedRunHeldLock;
     }
 
     /** Every run has one beginning and, unless its node has died, one end. */

@@ -170,6 +170,11 @@ final class Faults {
                 .revoke(new LockOperations.Revoke(List.of(indexer, "group.g"), owner, false, "test", told))
                 .onSuccess(done ->
                         world.tell("REVOKED %s: %s", owner, done.getClass().getSimpleName()))
+                .onSuccess(done -> {
+                    if (done instanceof LockOperations.Revocation.Revoked) {
+                        checker.revoked(owner);
+                    }
+                })
                 .onFailure(silent -> world.tell("revocation of %s not confirmed", owner));
     }
 }
