@@ -24,12 +24,13 @@ final class DocumentationLinksTest {
     }
 
     @Test
-    void readmeLinksToEveryPage() throws IOException {
-        List<MarkdownPage> pages = MarkdownPage.manual();
-        assertThat(pages.subList(1, pages.size()))
-                .map(page -> page.file().toString())
+    void contentsLinkToEveryPage() throws IOException {
+        assertThat(MarkdownPage.manual())
+                .map(MarkdownPage::file)
+                .filteredOn(file -> !file.endsWith("README.md"))
+                .map(file -> Path.of("docs").relativize(file).toString())
                 .isNotEmpty()
-                .isSubsetOf(pages.get(0).relativeLinks());
+                .isSubsetOf(MarkdownPage.read(Path.of("docs/README.md")).relativeLinks());
     }
 
     @Test
