@@ -35,6 +35,7 @@ final class BulkChanges
     {
         mt_srand(crc32($this->seed));
         $this->setTimeZone(self::TODAY);
+        $this->families->makeAttributesOptional();
         $this->shop->sql("DELETE FROM {catalog_product_entity} WHERE sku LIKE 'probe-%'");
         $this->shop->sql("DELETE FROM {url_rewrite} WHERE request_path LIKE '%probe-%' AND entity_type = 'product'");
         if ($this->families->categoryId('Probe leaving')) {

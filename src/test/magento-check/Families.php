@@ -35,6 +35,14 @@ final class Families
             WHERE attribute_code = 'name' AND store_id = 0 ORDER BY group_id")[0]['value'];
     }
 
+    /** Magento's fixtures require their configurable attributes, for which bundles and groups have no value. */
+    public function makeAttributesOptional(): void
+    {
+        $this->shop->sql('UPDATE {eav_attribute} SET is_required = 0
+            WHERE attribute_id IN (SELECT attribute_id FROM {catalog_product_super_attribute})');
+        $this->shop->magento('cache:clean', 'eav');
+    }
+
     /**
      * @param string $category that of the parents, so that a rule reaches the children only through them
      * @return list<array<string, mixed>>
