@@ -3,8 +3,8 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
+import io.github.indexercoordinator.monitor.history.ExecLossRecord;
 import io.github.indexercoordinator.monitor.history.History;
-import io.github.indexercoordinator.monitor.history.UnpublishedEvents;
 import io.github.indexercoordinator.monitor.history.redis.LossReporter;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.vertx.core.Future;
@@ -46,7 +46,7 @@ final class LossReporters {
     }
 
     /** Also reports the events that an {@code exec} with its own connections could not publish. */
-    void watch(UnpublishedEvents ofCommands) {
+    void watch(ExecLossRecord ofCommands) {
         repeat(() -> ofCommands.collect(this::observeLoss), Membership.HEARTBEAT);
     }
 

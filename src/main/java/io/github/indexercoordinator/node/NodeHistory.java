@@ -12,11 +12,11 @@ import io.github.indexercoordinator.indexer.RunOutputs;
 import io.github.indexercoordinator.monitor.contention.Contention;
 import io.github.indexercoordinator.monitor.contention.ContentionReading;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.history.ExecLossRecord;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.InterruptedJobs;
 import io.github.indexercoordinator.monitor.history.MemoryHistory;
-import io.github.indexercoordinator.monitor.history.UnpublishedEvents;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.monitor.history.disk.FreeSpace;
 import io.github.indexercoordinator.monitor.history.disk.RunRecorder;
@@ -99,7 +99,7 @@ final class NodeHistory {
         marker.ifPresent(file -> file.start(leftover -> crashes.orElseThrow().examine(leftover, context)));
         losses.start();
         if (stores.locks().members().size() > 1) {
-            losses.watch(new UnpublishedEvents(stores.records()));
+            losses.watch(new ExecLossRecord(stores.records()));
         }
         disk.ifPresent(runs -> losses.reportEarlierRun(runs, createdAt));
     }

@@ -31,7 +31,7 @@ import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
-import io.github.indexercoordinator.monitor.history.UnpublishedEvents;
+import io.github.indexercoordinator.monitor.history.ExecLossRecord;
 import io.github.indexercoordinator.monitor.notify.PingVerticle;
 import io.github.indexercoordinator.monitor.poll.FleetReader;
 import io.github.indexercoordinator.node.Servers;
@@ -310,7 +310,7 @@ public final class ExecSession implements Exec.Workload {
     @Override
     public void eventNotPublished() {
         gapReported = gapReported.compose(
-                earlier -> new UnpublishedEvents(servers.stores().records()).report());
+                earlier -> new ExecLossRecord(servers.stores().records()).report());
     }
 
     @Override

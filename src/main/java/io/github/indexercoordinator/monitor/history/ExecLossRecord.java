@@ -9,7 +9,7 @@ import java.time.Duration;
  * A shared record with which an {@code exec} reports that Redis has missed its events. The command exits without
  * reaching Redis, so a node turns the record into a gap. Thread-safe.
  */
-public record UnpublishedEvents(SharedRecords records) {
+public record ExecLossRecord(SharedRecords records) {
     private static final String KIND = "unpublished";
     private static final String NAME = "exec";
     private static final Duration KEPT_FOR = Duration.ofDays(7);
@@ -19,7 +19,10 @@ public record UnpublishedEvents(SharedRecords records) {
         return records.put(KIND, NAME, JsonObject.of("lost", true), KEPT_FOR).otherwiseEmpty();
     }
 
-    /** Deletes the record if it exists. The listener runs afterwards, so that it also covers a report in between. */
+    /**
+     * Deletes the record if it exists. The listener runs afterwards, so that it also covers a report in between. If the
+     * node dies before it has passed the loss on, the registration that it leaves in Redis causes the gap.
+     */
     public Future<?> collect(Runnable onLoss) {
         return records.read(KIND, NAME)
                 .compose(found -> found.isPresent()
