@@ -2,7 +2,6 @@
 # usage: prepare.sh [DIRECTORY]
 # The part of scripts/test-packages that needs the network. Creates $WORK/root, $WORK/dist and $WORK/previous.
 set -euo pipefail
-previous_release=27bf61d7
 
 bootstrap_root() {
   local suite mirror
@@ -11,7 +10,8 @@ bootstrap_root() {
   # shellcheck disable=SC2016 # apt expands the field
   mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $suite" | sed -n 1p)
   mmdebstrap --variant=apt --dpkgopt=force-unsafe-io \
-    --include=ca-certificates,cron,dbus,jq,needrestart,php-cli,procps,sudo,systemd-sysv,tzdata \
+    --include=apache2-utils,ca-certificates,cron,curl,dbus,jq,needrestart,nginx-light,php-cli,procps \
+    --include=sudo,systemd-sysv,tzdata \
     "$suite" "$WORK/root" "deb $mirror $suite main"
 }
 
@@ -26,24 +26,30 @@ provide_current_release() {
   lintian --allow-root --fail-on error "$WORK"/dist/*.deb
 }
 
-provide_previous_release() {
-  local cached=${RELEASE_CACHE:-$PROJECT/target/releases}/$previous_release.deb source=$WORK/previous-source
+# usage: provide_release VERSION COMMIT
+provide_release() {
+  local cached=${RELEASE_CACHE:-$PROJECT/target/releases}/$2.deb source=$WORK/source-$1
   if [ ! -f "$cached" ]; then
     mkdir "$source"
-    git -C "$PROJECT" archive "$previous_release" | tar --extract --directory "$source"
+    git -C "$PROJECT" archive "$2" | tar --extract --directory "$source"
     # Static analysis takes most of the build time and does not change the classes.
     sed -i '/-Xplugin:ErrorProne/d; /-Werror/d' "$source/pom.xml"
     MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" "$source/scripts/package"
     install -D -m 644 "$source"/target/dist/*.deb "$cached.${WORK##*.}"
     mv "$cached.${WORK##*.}" "$cached"
   fi
-  install -D -m 644 "$cached" "$WORK/previous/indexer-coordinator.deb"
+  install -D -m 644 "$cached" "$WORK/previous/$1.deb"
+}
+
+provide_previous_releases() {
+  provide_release 0.3.0 27bf61d7
+  provide_release 0.4.0 aca70610
 }
 
 export TMPDIR=$WORK
 chmod 711 "$WORK" # apt downloads as its own user
 declare -A steps
-for step in bootstrap_root provide_current_release provide_previous_release; do
+for step in bootstrap_root provide_current_release provide_previous_releases; do
   "$step" "${1:-}" >"$WORK/$step.log" 2>&1 &
   steps[$step]=$!
 done

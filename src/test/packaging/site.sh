@@ -63,6 +63,7 @@ cat >"$(mktemp /shared/cron-mail.XXXXXX)"
 SCRIPT
   chmod +x "$root/usr/sbin/sendmail"
   rm "$root"/etc/systemd/system/timers.target.wants/* # apt's daily jobs would lock the package database
+  rm "$root/etc/systemd/system/multi-user.target.wants/nginx.service"
   cp "$WORK/ca.crt" "$root/usr/local/share/ca-certificates"
   chroot "$root" env -i PATH=/usr/sbin:/usr/bin update-ca-certificates >"$WORK/logs/certificates" 2>&1
 }

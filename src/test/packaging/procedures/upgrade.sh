@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# An upgrade from the previous release keeps the configuration, the running job and the history.
+# An upgrade from 0.3.0 keeps the configuration, the running job and the history.
 
 purge_package web1
-on web1 dpkg --install /previous/indexer-coordinator.deb >/dev/null
+on web1 dpkg --install /previous/0.3.0.deb >/dev/null
 configure
 unit web1 start
 eventually is_ready web1

@@ -21,13 +21,11 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The nginx recipe in docs/team-access.md, with a login and two nodes, in a browser. */
+/** The shipped conf/nginx.conf under a path prefix, with a login and two nodes, in a browser. */
 @Tag("slow")
 final class DashboardProxyIT {
     private static final Path NGINX = Path.of("/usr/sbin/nginx");
@@ -132,13 +130,10 @@ final class DashboardProxyIT {
     }
 
     private Process startNginx(Node node) throws IOException {
-        Matcher recipe =
-                Pattern.compile("(?s)```nginx\n(.*?)```").matcher(Files.readString(Path.of("docs/team-access.md")));
-        assertThat(recipe.find()).isTrue();
         Path users = Files.writeString(folder.resolve("users"), "alice:{PLAIN}secret\n");
         Path token = Files.writeString(
                 folder.resolve("token.conf"), "proxy_set_header Coordinator-Authorization \"Bearer token-of-web1\";\n");
-        String location = recipe.group(1)
+        String location = Files.readString(Path.of("conf/nginx.conf"))
                 .replace("location / ", "location " + PREFIX + " ")
                 .replace("/etc/nginx/coordinator-token.conf", token.toString())
                 .replace("http://127.0.0.1:8085", node.url())
