@@ -25,7 +25,7 @@ mentions 'Adding password for user alice' \
   on web1 bash -ec "$(code_blocks bash | sed 's/-cB \(.* alice\)/-cbB \1 secret/')"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2 -subj /CN=jobs.example.com \
   -keyout nginx.key -out nginx.crt 2>/dev/null
-cat >"$WORK/web1/etc/nginx/sites-enabled/default" <<NGINX
+cat >"$WORK/web1/etc/nginx/conf.d/coordinator.conf" <<NGINX
 server {
     listen 127.0.0.1:443 ssl;
     server_name jobs.example.com;
@@ -44,4 +44,4 @@ prints 200 request "${pause[@]}" --user alice:secret --header 'Coordinator-User:
 mentions 'quick +paused.*alice' coordinator web1 status
 
 on web1 systemctl stop nginx
-on web1 sh -c 'rm /etc/nginx/coordinator*'
+on web1 sh -c 'rm /etc/nginx/coordinator* /etc/nginx/conf.d/coordinator.conf'
