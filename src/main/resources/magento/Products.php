@@ -11,6 +11,8 @@ final class Products
     public const INVENTORY = 'inventory';
     /** The view whose changelog has the ids of categories. */
     public const CATEGORY_TREE = 'catalog_category_product';
+    /** The view whose changelog has the ids of catalog rules. */
+    public const RULE_DEFINITIONS = 'catalogrule_rule';
 
     private const WHERE = 'SELECT entity_id FROM {catalog_product_entity} WHERE';
     private const BATCH = 10000;
@@ -31,6 +33,10 @@ final class Products
             self::INVENTORY => $this->select('SELECT DISTINCT entity_id FROM {catalog_product_entity}'
                 . ' JOIN {inventory_source_item} USING (sku) WHERE source_item_id IN (?)', $entities),
             self::CATEGORY_TREE => $this->below($entities),
+            self::RULE_DEFINITIONS => $this->select(
+                'SELECT DISTINCT product_id FROM {catalogrule_product} WHERE rule_id IN (?)',
+                $entities
+            ),
             default => $entities,
         };
     }

@@ -23,11 +23,12 @@ final class ViewDependencies
     private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
     private const ATTRIBUTES = 'catalog_product_attribute';
-    /** By source, the dependent that misses some of its changes: those of tier prices, websites and anchors. */
+    /** By source, the dependent that misses some of its changes: those of tier prices, websites, anchors and rules. */
     private const UNSUBSCRIBED = [
         self::PRICE => self::SEARCH,
         self::CATEGORIES => self::RULES,
         Products::CATEGORY_TREE => self::SEARCH,
+        Products::RULE_DEFINITIONS => self::PRICE,
     ];
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
@@ -134,16 +135,32 @@ final class ViewDependencies
     }
 
     /**
+     * Up to Magento 2.4.7, the view of rules replaces their tables, which fires no trigger. The products that a rule
+     * will no longer match can be found only before that.
+     */
+    public function beforeUpdate(ViewQueue $queue, int $from): void
+    {
+        if ($queue->id === Products::RULE_DEFINITIONS) {
+            $this->requeuePending($queue, $from, [self::PRICE]);
+        }
+    }
+
+    /**
      * The inventory view updates prices and search itself, but only for products whose salability it changes. Repeating
      * an update that has failed halfway changes nothing, so its products are queued for those views.
      */
     public function interrupted(ViewQueue $queue, int $from): void
     {
-        if ($queue->id !== Products::INVENTORY) {
-            return;
+        if ($queue->id === Products::INVENTORY) {
+            $this->requeuePending($queue, $from, [self::PRICE, self::SEARCH]);
         }
+    }
+
+    /** @param list<string> $views receive the products that the queue's pending changes concern */
+    private function requeuePending(ViewQueue $queue, int $from, array $views): void
+    {
         $products = $this->products->of($queue->id, $queue->log->entities($from));
-        foreach (array_intersect_key($this->queues, array_flip([self::PRICE, self::SEARCH])) as $dependent) {
+        foreach (array_intersect_key($this->queues, array_flip($views)) as $dependent) {
             if ($dependent->log->exists()) {
                 $dependent->requeue(Ids::without($products, $dependent->unprocessed()));
             }

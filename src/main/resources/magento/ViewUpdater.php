@@ -71,6 +71,7 @@ final class ViewUpdater
         $started = microtime(true);
         // Other views can write to the search index too.
         SearchWrites::check($this->shop);
+        $this->dependencies->beforeUpdate($queue, $from);
         $predicted = (new PredictedTags($this->shop->database))->of($queue, $from);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from);
         $this->journal->begin($queue->id, $from, $predicted);

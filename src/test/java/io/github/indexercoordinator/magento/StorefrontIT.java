@@ -65,6 +65,23 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
+    void changedRuleReachesThePricesOfItsOldAndNewProducts() throws Exception {
+        shop.database().tell("""
+                CREATE TABLE m2_catalogrule_product (rule_id INT, product_id INT);
+                INSERT INTO m2_catalogrule_product VALUES (4, 1), (4, 2), (5, 3);
+                CREATE TABLE IF NOT EXISTS m2_catalogrule_rule_cl LIKE m2_catalog_product_price_cl;
+                UPDATE m2_mview_state SET mode = 'enabled' WHERE view_id = 'catalogrule_rule'""");
+        shop.change(RULE, 4);
+        Process php = holdAt(RULE, PhpScript.UPDATE_VIEWS, "--views-only");
+
+        shop.database().tell("UPDATE m2_catalogrule_product SET product_id = 6 WHERE product_id = 2");
+        release(php);
+
+        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 2, 6);
+        assertThat(indexed(SEARCH)).containsExactlyInAnyOrder(1, 2, 6);
+    }
+
+    @Test
     void tierPriceReachesSearch() throws Exception {
         shop.change(PRICE, 7);
 
