@@ -33,10 +33,10 @@ final class Products
             self::INVENTORY => $this->select('SELECT DISTINCT entity_id FROM {catalog_product_entity}'
                 . ' JOIN {inventory_source_item} USING (sku) WHERE source_item_id IN (?)', $entities),
             self::CATEGORY_TREE => $this->below($entities),
-            self::RULE_DEFINITIONS => $this->select(
-                'SELECT DISTINCT product_id FROM {catalogrule_product} WHERE rule_id IN (?)',
-                $entities
-            ),
+            // Up to 2.4.7, Magento applies all rules again if one has changed.
+            self::RULE_DEFINITIONS => $entities
+                ? $this->database->ids('SELECT DISTINCT product_id FROM {catalogrule_product}')
+                : [],
             default => $entities,
         };
     }

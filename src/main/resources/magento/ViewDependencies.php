@@ -42,6 +42,9 @@ final class ViewDependencies
 
     private Products $products;
 
+    /** @var array<string, list<int>> by view, products that only the index from before its update names */
+    private array $formerProducts = [];
+
     /** @param array<string, ViewQueue> $queues */
     public function __construct(private Shop $shop, private array $queues)
     {
@@ -80,7 +83,8 @@ final class ViewDependencies
     public function indexed(ViewQueue $queue, array $entities, array $except = []): void
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
-        $products = $this->products->of($queue->id, $entities);
+        $former = $this->formerProducts[$queue->id] ?? [];
+        $products = Ids::distinct([...$former, ...$this->products->of($queue->id, $entities)]);
         $stale = $this->staleAfter($queue->id, $products);
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
@@ -136,12 +140,13 @@ final class ViewDependencies
 
     /**
      * Up to Magento 2.4.7, the view of rules replaces their tables, which fires no trigger. The products that a rule
-     * will no longer match can be found only before that.
+     * will no longer match can be found only before that. They are queued at once, in case the run is killed, and again
+     * afterwards, in case a rebuild of prices has covered them meanwhile.
      */
     public function beforeUpdate(ViewQueue $queue, int $from): void
     {
         if ($queue->id === Products::RULE_DEFINITIONS) {
-            $this->requeuePending($queue, $from, [self::PRICE]);
+            $this->formerProducts[$queue->id] = $this->requeuePending($queue, $from, [self::PRICE]);
         }
     }
 
@@ -156,8 +161,11 @@ final class ViewDependencies
         }
     }
 
-    /** @param list<string> $views receive the products that the queue's pending changes concern */
-    private function requeuePending(ViewQueue $queue, int $from, array $views): void
+    /**
+     * @param list<string> $views receive the products
+     * @return list<int> the products that the queue's pending changes concern
+     */
+    private function requeuePending(ViewQueue $queue, int $from, array $views): array
     {
         $products = $this->products->of($queue->id, $queue->log->entities($from));
         foreach (array_intersect_key($this->queues, array_flip($views)) as $dependent) {
@@ -165,6 +173,7 @@ final class ViewDependencies
                 $dependent->requeue(Ids::without($products, $dependent->unprocessed()));
             }
         }
+        return $products;
     }
 
     /**

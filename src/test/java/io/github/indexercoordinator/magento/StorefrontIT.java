@@ -65,7 +65,7 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
-    void changedRuleReachesThePricesOfItsOldAndNewProducts() throws Exception {
+    void ruleUpdateReachesThePricesOfAllProductsThatHadOrHaveARule() throws Exception {
         shop.database().tell("""
                 CREATE TABLE m2_catalogrule_product (rule_id INT, product_id INT);
                 INSERT INTO m2_catalogrule_product VALUES (4, 1), (4, 2), (5, 3);
@@ -75,10 +75,12 @@ final class StorefrontIT extends PhpScriptFixture {
         Process php = holdAt(RULE, PhpScript.UPDATE_VIEWS, "--views-only");
 
         shop.database().tell("UPDATE m2_catalogrule_product SET product_id = 6 WHERE product_id = 2");
+        // As if a rebuild of prices had covered them, before the rules were replaced.
+        shop.database().tell("DELETE FROM m2_catalog_product_price_cl WHERE entity_id = 2");
         release(php);
 
-        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 2, 6);
-        assertThat(indexed(SEARCH)).containsExactlyInAnyOrder(1, 2, 6);
+        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 2, 3, 6);
+        assertThat(indexed(SEARCH)).containsExactlyInAnyOrder(1, 2, 3, 6);
     }
 
     @Test
