@@ -25,7 +25,8 @@ final class UnloggedChanges
         $searches = [
             'imports' => fn () => (new Imports($this->shop->database, $now))->find($this->imported(...)),
             'product links' => fn () => $this->links->find($now, $this->relinked(...)),
-            'inherited rules' => fn () => (new InheritedRules($this->shop))->find($this->to(ViewDependencies::RULES)),
+            'saved stock' => fn () => (new SavedStock($this->shop))
+                ->find($this->to(ViewDependencies::RULES), $this->to(ViewDependencies::STOCK)),
             'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->to(ViewDependencies::PRICE)),
         ];
         $succeeded = true;

@@ -14,13 +14,14 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
  */
 final class ViewDependencies
 {
+    public const STOCK = 'cataloginventory_stock';
     public const RULES = 'catalogrule_product';
     public const PRICE = 'catalog_product_price';
     public const SEARCH = 'catalogsearch_fulltext';
     /** The views that read the links, stock or options of a product. */
     public const PRODUCT_VIEWS = [...self::STOCKS, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH];
 
-    private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
+    private const STOCKS = [self::STOCK, Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
     private const ATTRIBUTES = 'catalog_product_attribute';
     /** By source, the dependent that misses some of its changes: those of tier prices, websites, anchors and rules. */
@@ -35,15 +36,14 @@ final class ViewDependencies
 
     /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
     private array $sources = [
+        // The inventory view shows which parents the saving process may have marked as in stock.
+        self::STOCK => [Products::INVENTORY],
         self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
         self::PRICE => [...self::STOCKS, self::RULES],
         self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
     ];
 
     private Products $products;
-
-    /** @var array<string, list<int>> by view, products that only the index from before its update names */
-    private array $formerProducts = [];
 
     /** @param array<string, ViewQueue> $queues */
     public function __construct(private Shop $shop, private array $queues)
@@ -79,11 +79,11 @@ final class ViewDependencies
      *
      * @param list<int> $entities the ids that the view has just indexed
      * @param list<string> $except dependents that need no requeuing
+     * @param list<int> $former the result of beforeUpdate()
      */
-    public function indexed(ViewQueue $queue, array $entities, array $except = []): void
+    public function indexed(ViewQueue $queue, array $entities, array $except = [], array $former = []): void
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
-        $former = $this->formerProducts[$queue->id] ?? [];
         $products = Ids::distinct([...$former, ...$this->products->of($queue->id, $entities)]);
         $stale = $this->staleAfter($queue->id, $products);
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
@@ -134,7 +134,7 @@ final class ViewDependencies
             ...(in_array($view, self::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
             // The saving process updates prices, rules and search, in this order. The document shows if it got there.
             ...($view === Products::INVENTORY ? (new SearchDocuments($this->shop))->outdated($products) : []),
-            ...($view === Products::INVENTORY ? (new InheritedRules($this->shop))->check($products) : []),
+            ...($view === Products::INVENTORY ? (new SavedStock($this->shop))->check($products) : []),
         ];
     }
 
@@ -142,12 +142,12 @@ final class ViewDependencies
      * Up to Magento 2.4.7, the view of rules replaces their tables, which fires no trigger. The products that a rule
      * will no longer match can be found only before that. They are queued at once, in case the run is killed, and again
      * afterwards, in case a rebuild of prices has covered them meanwhile.
+     *
+     * @return list<int> the products that only the index from before the update names
      */
-    public function beforeUpdate(ViewQueue $queue, int $from): void
+    public function beforeUpdate(ViewQueue $queue, int $from): array
     {
-        if ($queue->id === Products::RULE_DEFINITIONS) {
-            $this->formerProducts[$queue->id] = $this->requeuePending($queue, $from, [self::PRICE]);
-        }
+        return $queue->id === Products::RULE_DEFINITIONS ? $this->requeuePending($queue, $from, [self::PRICE]) : [];
     }
 
     /**

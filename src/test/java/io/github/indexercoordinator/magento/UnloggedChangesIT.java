@@ -155,9 +155,9 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void childGetsBackTheRuleThatSavingItsStockHasRemoved() throws Exception {
+        addConfigurableProduct();
         sql("""
-                CREATE TABLE m2_catalog_product_super_link SELECT 1 AS product_id;
-                CREATE TABLE m2_catalogrule SELECT 1 AS is_active;
+                INSERT INTO m2_catalogrule VALUES (1);
                 CREATE TABLE m2_catalogrule_product SELECT 4 AS rule_id, 1 AS product_id, 1 AS website_id""");
         shop.change("inventory", 501);
         watchRun();
@@ -171,6 +171,41 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.change("inventory", 501);
         watchRun();
         assertThat(indexed(RULES)).as("removed before the update").containsExactly(1);
+    }
+
+    @Test
+    void parentThatSavingAChildMarksAsInStockIsIndexedAgain() throws Exception {
+        String markParent = "UPDATE m2_cataloginventory_stock_status SET stock_status = 1 WHERE product_id = 100";
+        addConfigurableProduct();
+        shop.change("inventory", 501);
+        scheduledRun();
+        scheduledRun();
+        assertThat(indexed(STOCK)).as("a child is in stock").isEmpty();
+
+        sql("""
+                UPDATE m2_cataloginventory_stock_status SET stock_status = 0;
+                DELETE FROM m2_price_ws1 WHERE website_id = 1""");
+        shop.change("inventory", 501);
+        watchRun();
+        assertThat(indexed(STOCK)).as("both are sold out").isEmpty();
+
+        sql(markParent + "; INSERT INTO m2_price_ws1 VALUES (100, 1)");
+        scheduledRun();
+        assertThat(indexed(STOCK)).as("marked after the update").containsExactly(100);
+        pricedAt(60);
+        assertThat(indexed(STOCK)).as("checked only once more").isEmpty();
+
+        sql(markParent);
+        shop.change("inventory", 501);
+        watchRun();
+        assertThat(indexed(STOCK)).as("marked before the update").containsExactly(100);
+    }
+
+    private void addConfigurableProduct() throws Exception {
+        sql("""
+                ALTER TABLE m2_catalog_product_entity ADD required_options BOOL DEFAULT 0;
+                CREATE TABLE m2_catalog_product_super_link SELECT 1 AS product_id, 100 AS parent_id;
+                CREATE TABLE m2_catalogrule (is_active BOOL)""");
     }
 
     /** The products whose price a scheduled run indexes, this many seconds after the start. */
