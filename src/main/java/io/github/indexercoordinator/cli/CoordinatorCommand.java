@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
             "0:done",
             "1:the run failed (exec: the command's own code)",
             "64:invalid usage, unknown job or rejected trigger",
+            "65:an invalid crontab line, or incomplete output",
             "69:no lock store or no node is available",
             "70:internal error",
             "75:skipped: the lock is held or the job is paused",
