@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 final class CronCommand {
     private static final Pattern BEFORE_INPUT = Pattern.compile("(?s)(?:[^\\\\%]++|\\\\.?)*+");
     private static final Pattern DISCARDS_OUTPUT = Pattern.compile("[12&]?>>?\\s*/dev/null");
+    private static final Pattern WRITES_LOG = Pattern.compile("(?is)[12&]?>.*\\blog(s|file)?\\b.*");
     private static final Pattern VARIABLE = Pattern.compile("^~(?=/|$)|\\$(\\w+)|\\$\\{(\\w+)}");
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\w./+@:,-]+");
     private static final Pattern BEFORE_FLOCK = Pattern.compile("\\w+=.*|(.*/)?(nice|ionice|timeout)|-\\w+|\\d+[smh]?");
@@ -64,6 +65,12 @@ final class CronCommand {
 
     boolean hasInput() {
         return writtenInput.length() > 1;
+    }
+
+    boolean writesLogFile() {
+        return tokens().stream()
+                .anyMatch(token -> token.kind() == Kind.REDIRECTION
+                        && WRITES_LOG.matcher(token.text()).matches());
     }
 
     /** The shell line, with a pipe that supplies the text after the first {@code %}. */

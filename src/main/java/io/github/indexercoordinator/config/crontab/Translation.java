@@ -182,6 +182,10 @@ final class Translation {
             notes.add(
                     "Cron passes the text after % as input, and so does this job. A percent sign is \\% in a crontab.");
         }
+        if (command.writesLogFile()) {
+            notes.add("LOG FILE: what goes there stays on the server that ran the job."
+                    + " Remove the redirection to see it in logs, status and notifications.");
+        }
         command.flock().ifPresent(flock -> {
             notes.add("The job's lock replaces flock. Any other script that locks " + flock.file()
                     + " must now use exec.");

@@ -117,6 +117,22 @@ final class CrontabImportTest {
                 .containsExactly("dump[db_lock]falseSKIP1", "dump_2[db_lock]trueQUEUE0");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            feed >> /srv/feed.log 2>&1     | true
+            feed 2>/var/log/feed           | true
+            feed >"$LOGFILE"               | true
+            feed > catalog.xml             | false
+            feed --log=feed.log >/dev/null | false
+            feed < feed.log                | false
+            """)
+    void outputThatGoesToALogFileIsPointedOut(String line, boolean expected) {
+        List<String> yaml =
+                new CrontabImport(Crontab.parse("tab", "@daily " + line, /* hasUserColumn= */ false), DEBIAN).yaml();
+
+        assertThat(yaml.stream().anyMatch(text -> text.contains("LOG FILE"))).isEqualTo(expected);
+    }
+
     @Test
     void cronieHonorsItsZoneVariable() {
         CronHost cronie = new CronHost(DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* honorsCronTz= */ true);
