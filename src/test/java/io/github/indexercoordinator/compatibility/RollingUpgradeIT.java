@@ -56,8 +56,15 @@ final class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_4, REDIS", "V0_4, MYSQL", "V0_4, BOTH", "V0_3, REDIS", "V0_3, MYSQL", "V0_3, BOTH", "FORMAT_2, BOTH"
-    })
+    @CsvSource(textBlock = """
+            V0_4, REDIS
+            V0_4, MYSQL
+            V0_4, BOTH
+            V0_3, REDIS
+            V0_3, MYSQL
+            V0_3, BOTH
+            FORMAT_2, BOTH
+            """)
     void aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release release, Setup setup) throws Exception {
         Path previous = release.jar();
         for (String name : List.of("web1", "web2", "web3")) {
