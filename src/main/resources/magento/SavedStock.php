@@ -5,9 +5,10 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron;
 
 use Magento\CatalogRule\Model\ResourceModel\Rule\Collection as Rules;
+use Magento\Framework\App\Config\ScopeConfigInterface;
 
 /**
- * Finds the damage that saving the stock of a configurable product's child does to the indexes. The saving process
+ * Repairs the damage that saving the stock of a configurable product's child does to the indexes. The saving process
  * writes to them itself, after the trigger has fired.
  */
 final class SavedStock
@@ -17,40 +18,37 @@ final class SavedStock
 
     private Database $database;
 
-    public function __construct(private Shop $shop)
+    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
     {
         $this->database = $shop->database;
     }
 
-    /**
-     * @param list<int> $products whose stock was saved
-     * @return list<int> the children that lack a rule, and the parents that are wrongly in stock
-     */
-    public function check(array $products): array
+    /** @param list<int> $products whose stock was saved */
+    public function check(array $products): void
     {
         $sql = 'SELECT DISTINCT product_id FROM {catalog_product_super_link} WHERE product_id IN (?)';
         $hasConfigurables = $this->database->hasTable('catalog_product_super_link');
-        $children = $hasConfigurables ? $this->database->ids($sql, $products) : [];
-        if ($children) {
+        if ($children = $hasConfigurables ? $this->database->ids($sql, $products) : []) {
             $this->database->setFlag(self::FLAG, ['ids' => Ids::distinct([...$this->checked(), ...$children])]);
+            $this->queueDamaged($children);
         }
-        return [...$this->lackingRules($children), ...$this->soldOutParents($children)];
     }
 
-    /**
-     * Repeats the checks once, because the saving process may not have finished. The callbacks receive the products
-     * before they count as handled.
-     *
-     * @param callable(list<int>): void $queueRules
-     * @param callable(list<int>): void $queueStock
-     */
-    public function find(callable $queueRules, callable $queueStock): void
+    /** Repeats the checks once, because the saving process may not have finished. */
+    public function checkAgain(): void
     {
         if ($checked = $this->checked()) {
-            $queueRules($this->lackingRules($checked));
-            $queueStock($this->soldOutParents($checked));
+            $this->queueDamaged($checked);
             $this->database->setFlag(self::FLAG, []);
         }
+    }
+
+    /** @param list<int> $children */
+    private function queueDamaged(array $children): void
+    {
+        $this->dependencies->changed($this->lackingRules($children), [ViewDependencies::RULES]);
+        $parents = $this->soldOutParents($children);
+        $this->dependencies->changed($parents, [ViewDependencies::STOCK, ViewDependencies::PRICE]);
     }
 
     /** @return list<int> */
@@ -89,19 +87,28 @@ final class SavedStock
     /**
      * Magento marks a parent as in stock in the default stock whenever a child is restocked, even in another stock.
      *
+     * A child's default source item counts too, because Magento marks the parent before the child. An update in between
+     * would mark it as sold out, which neither a later update nor a rebuild undoes.
+     *
      * @param list<int> $children
      * @return list<int> their parents that are marked so, although no child is available
      */
     private function soldOutParents(array $children): array
     {
         $link = (new Products($this->database))->linkColumn();
-        $sql = 'SELECT DISTINCT p.entity_id FROM {catalog_product_super_link} l'
-            . " JOIN {catalog_product_entity} p ON p.$link = l.parent_id"
-            . ' JOIN {cataloginventory_stock_status} s ON s.product_id = p.entity_id AND s.stock_status'
-            . ' WHERE l.product_id IN (?) AND NOT EXISTS (SELECT 1 FROM {catalog_product_super_link} sibling'
-            . ' JOIN {cataloginventory_stock_status} cs ON cs.product_id = sibling.product_id AND cs.stock_status'
-            . ' JOIN {catalog_product_entity} c ON c.entity_id = sibling.product_id AND NOT c.required_options'
-            . ' WHERE sibling.parent_id = l.parent_id)';
+        $settings = $this->shop->objects->get(ScopeConfigInterface::class);
+        $backorders = (int) $settings->getValue('cataloginventory/item_options/backorders');
+        $availableChild = "SELECT 1 FROM {catalog_product_super_link} sibling
+            JOIN {catalog_product_entity} c ON c.entity_id = sibling.product_id AND NOT c.required_options
+            JOIN {cataloginventory_stock_status} cs ON cs.product_id = c.entity_id
+            JOIN {cataloginventory_stock_item} item ON item.product_id = c.entity_id
+            LEFT JOIN {inventory_source_item} si ON si.sku = c.sku AND si.source_code = 'default'
+            WHERE sibling.parent_id = l.parent_id AND (cs.stock_status
+                OR si.status AND (si.quantity > 0 OR IF(item.use_config_backorders, $backorders, item.backorders)))";
+        $sql = "SELECT DISTINCT p.entity_id FROM {catalog_product_super_link} l
+            JOIN {catalog_product_entity} p ON p.$link = l.parent_id
+            JOIN {cataloginventory_stock_status} s ON s.product_id = p.entity_id AND s.stock_status
+            WHERE l.product_id IN (?) AND NOT EXISTS ($availableChild)";
         $parents = fn (array $batch): array => $this->database->ids($sql, $batch);
         return Ids::distinct(array_merge(...array_map($parents, array_chunk($children, self::BATCH))));
     }

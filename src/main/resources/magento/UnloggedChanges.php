@@ -25,9 +25,8 @@ final class UnloggedChanges
         $searches = [
             'imports' => fn () => (new Imports($this->shop->database, $now))->find($this->imported(...)),
             'product links' => fn () => $this->links->find($now, $this->relinked(...)),
-            'saved stock' => fn () => (new SavedStock($this->shop))
-                ->find($this->to(ViewDependencies::RULES), $this->to(ViewDependencies::STOCK)),
-            'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->to(ViewDependencies::PRICE)),
+            'saved stock' => fn () => (new SavedStock($this->shop, $this->dependencies))->checkAgain(),
+            'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
         ];
         $succeeded = true;
         foreach ($searches as $subject => $search) {
@@ -58,9 +57,9 @@ final class UnloggedChanges
         $this->dependencies->changed($family, ViewDependencies::PRODUCT_VIEWS);
     }
 
-    /** @return callable(list<int>): void */
-    private function to(string $view): callable
+    /** @param list<int> $products */
+    private function repriced(array $products): void
     {
-        return fn (array $products) => $this->dependencies->changed($products, [$view]);
+        $this->dependencies->changed($products, [ViewDependencies::PRICE]);
     }
 }

@@ -31,13 +31,12 @@ final class ViewDependencies
         Products::CATEGORY_TREE => self::SEARCH,
         Products::RULE_DEFINITIONS => self::PRICE,
     ];
+    private const FORMER_PRODUCTS = 'former_rule_products';
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
 
     /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
     private array $sources = [
-        // The inventory view shows which parents the saving process may have marked as in stock.
-        self::STOCK => [Products::INVENTORY],
         self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
         self::PRICE => [...self::STOCKS, self::RULES],
         self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
@@ -79,18 +78,24 @@ final class ViewDependencies
      *
      * @param list<int> $entities the ids that the view has just indexed
      * @param list<string> $except dependents that need no requeuing
-     * @param list<int> $former the result of beforeUpdate()
      */
-    public function indexed(ViewQueue $queue, array $entities, array $except = [], array $former = []): void
+    public function indexed(ViewQueue $queue, array $entities, array $except = []): void
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
+        $former = $this->formerProducts($queue);
         $products = Ids::distinct([...$former, ...$this->products->of($queue->id, $entities)]);
+        if ($queue->id === Products::INVENTORY) {
+            (new SavedStock($this->shop, $this))->check($products);
+        }
         $stale = $this->staleAfter($queue->id, $products);
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
                 $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $products : $stale);
             }
+        }
+        if ($former) {
+            $this->shop->database->setFlag(self::FORMER_PRODUCTS, []);
         }
         // A deletion fires only the triggers of the product table, which the price view has.
         if ($queue->id === self::PRICE && $deleted = $this->products->deleted($products)) {
@@ -134,20 +139,28 @@ final class ViewDependencies
             ...(in_array($view, self::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
             // The saving process updates prices, rules and search, in this order. The document shows if it got there.
             ...($view === Products::INVENTORY ? (new SearchDocuments($this->shop))->outdated($products) : []),
-            ...($view === Products::INVENTORY ? (new SavedStock($this->shop))->check($products) : []),
         ];
     }
 
     /**
      * Up to Magento 2.4.7, the view of rules replaces their tables, which fires no trigger. The products that a rule
-     * will no longer match can be found only before that. They are queued at once, in case the run is killed, and again
-     * afterwards, in case a rebuild of prices has covered them meanwhile.
-     *
-     * @return list<int> the products that only the index from before the update names
+     * will no longer match can be found only before that, so they are stored until an update or rebuild succeeds.
      */
-    public function beforeUpdate(ViewQueue $queue, int $from): array
+    public function beforeUpdate(ViewQueue $queue, int $from): void
     {
-        return $queue->id === Products::RULE_DEFINITIONS ? $this->requeuePending($queue, $from, [self::PRICE]) : [];
+        if ($queue->id === Products::RULE_DEFINITIONS) {
+            $stored = $this->formerProducts($queue);
+            if ($new = Ids::without($this->products->of($queue->id, $queue->log->entities($from)), $stored)) {
+                $this->shop->database->setFlag(self::FORMER_PRODUCTS, ['ids' => [...$stored, ...$new]]);
+            }
+        }
+    }
+
+    /** @return list<int> */
+    private function formerProducts(ViewQueue $queue): array
+    {
+        $isRules = $queue->id === Products::RULE_DEFINITIONS;
+        return $isRules ? $this->shop->database->flag(self::FORMER_PRODUCTS)['ids'] ?? [] : [];
     }
 
     /**
@@ -156,24 +169,15 @@ final class ViewDependencies
      */
     public function interrupted(ViewQueue $queue, int $from): void
     {
-        if ($queue->id === Products::INVENTORY) {
-            $this->requeuePending($queue, $from, [self::PRICE, self::SEARCH]);
+        if ($queue->id !== Products::INVENTORY) {
+            return;
         }
-    }
-
-    /**
-     * @param list<string> $views receive the products
-     * @return list<int> the products that the queue's pending changes concern
-     */
-    private function requeuePending(ViewQueue $queue, int $from, array $views): array
-    {
         $products = $this->products->of($queue->id, $queue->log->entities($from));
-        foreach (array_intersect_key($this->queues, array_flip($views)) as $dependent) {
+        foreach (array_intersect_key($this->queues, array_flip([self::PRICE, self::SEARCH])) as $dependent) {
             if ($dependent->log->exists()) {
                 $dependent->requeue(Ids::without($products, $dependent->unprocessed()));
             }
         }
-        return $products;
     }
 
     /**

@@ -71,7 +71,7 @@ final class ViewUpdater
         $started = microtime(true);
         // Other views can write to the search index too.
         SearchWrites::check($this->shop);
-        $former = $this->dependencies->beforeUpdate($queue, $from);
+        $this->dependencies->beforeUpdate($queue, $from);
         $predicted = (new PredictedTags($this->shop->database))->of($queue, $from);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from);
         $this->journal->begin($queue->id, $from, $predicted);
@@ -97,7 +97,7 @@ final class ViewUpdater
             return false;
         }
         $indexed = $walk->indexed($to);
-        $this->dependencies->indexed($queue, $indexed, former: $former);
+        $this->dependencies->indexed($queue, $indexed);
         $queue->record->requeued = 0;
         $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
         // Printed before the rows are acknowledged, so that a kill cannot leave an update unreported.

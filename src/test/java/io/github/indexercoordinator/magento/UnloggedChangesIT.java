@@ -192,19 +192,45 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql(markParent + "; INSERT INTO m2_price_ws1 VALUES (100, 1)");
         scheduledRun();
         assertThat(indexed(STOCK)).as("marked after the update").containsExactly(100);
+        assertThat(indexed(SEARCH)).containsExactly(100);
         pricedAt(60);
         assertThat(indexed(STOCK)).as("checked only once more").isEmpty();
 
         sql(markParent);
         shop.change("inventory", 501);
         watchRun();
+        watchRun();
         assertThat(indexed(STOCK)).as("marked before the update").containsExactly(100);
+    }
+
+    /** Magento marks the parent before the child, and an update in between would leave it sold out for good. */
+    @ParameterizedTest
+    @CsvSource({"default, 5, 0, false", "default, 0, 1, false", "default, 0, 0, true", "other, 5, 0, true"})
+    void parentIsLeftAloneWhileAChildIsBeingRestocked(String source, int quantity, int backorders, boolean queued)
+            throws Exception {
+        addConfigurableProduct();
+        sql("""
+                UPDATE m2_cataloginventory_stock_status SET stock_status = product_id = 100;
+                DELETE FROM m2_price_ws1 WHERE website_id = 1;
+                UPDATE m2_inventory_source_item SET status = 1, source_code = '%s', quantity = %d;
+                UPDATE m2_cataloginventory_stock_item SET use_config_backorders = 0, backorders = %d
+                """.formatted(source, quantity, backorders));
+
+        shop.change("inventory", 501);
+        watchRun();
+        scheduledRun();
+
+        assertThat(indexed(STOCK).contains(100)).isEqualTo(queued);
     }
 
     private void addConfigurableProduct() throws Exception {
         sql("""
                 ALTER TABLE m2_catalog_product_entity ADD required_options BOOL DEFAULT 0;
                 CREATE TABLE m2_catalog_product_super_link SELECT 1 AS product_id, 100 AS parent_id;
+                ALTER TABLE m2_inventory_source_item
+                  ADD source_code TEXT DEFAULT ('default'), ADD status BOOL DEFAULT 0, ADD quantity INT DEFAULT 0;
+                CREATE TABLE m2_cataloginventory_stock_item
+                  SELECT 1 AS product_id, 1 AS use_config_backorders, 0 AS backorders;
                 CREATE TABLE m2_catalogrule (is_active BOOL)""");
     }
 
