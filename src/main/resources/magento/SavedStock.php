@@ -30,7 +30,7 @@ final class SavedStock
         $hasConfigurables = $this->database->hasTable('catalog_product_super_link');
         if ($children = $hasConfigurables ? $this->database->ids($sql, $products) : []) {
             $this->database->setFlag(self::FLAG, ['ids' => Ids::distinct([...$this->checked(), ...$children])]);
-            $this->queueDamaged($children);
+            $this->repair($children);
         }
     }
 
@@ -38,17 +38,16 @@ final class SavedStock
     public function checkAgain(): void
     {
         if ($checked = $this->checked()) {
-            $this->queueDamaged($checked);
+            $this->repair($checked);
             $this->database->setFlag(self::FLAG, []);
         }
     }
 
     /** @param list<int> $children */
-    private function queueDamaged(array $children): void
+    private function repair(array $children): void
     {
         $this->dependencies->changed($this->lackingRules($children), [ViewDependencies::RULES]);
-        $parents = $this->soldOutParents($children);
-        $this->dependencies->changed($parents, [ViewDependencies::STOCK, ViewDependencies::PRICE]);
+        array_map($this->markParentsAsSoldOut(...), array_chunk($children, self::BATCH));
     }
 
     /** @return list<int> */
@@ -87,29 +86,50 @@ final class SavedStock
     /**
      * Magento marks a parent as in stock in the default stock whenever a child is restocked, even in another stock.
      *
-     * A child's default source item counts too, because Magento marks the parent before the child. An update in between
-     * would mark it as sold out, which neither a later update nor a rebuild undoes.
+     * The stock view cannot be used to undo that. If it ran while a child is being restocked, it would mark the parent
+     * as sold out, which neither a later update nor a rebuild reverses. So one statement checks and writes.
      *
      * @param list<int> $children
-     * @return list<int> their parents that are marked so, although no child is available
      */
-    private function soldOutParents(array $children): array
+    private function markParentsAsSoldOut(array $children): void
+    {
+        $parents = $this->selectSoldOutParents($children);
+        if ($this->database->hasTable('inventory_source_item') && $wrong = $this->database->ids($parents)) {
+            // Queued first, in case the run is killed. The price view also purges them, and queues them for search.
+            $this->dependencies->changed($wrong, [ViewDependencies::PRICE]);
+            $this->database->execute("UPDATE {cataloginventory_stock_status} marked
+                JOIN ($parents) parent ON parent.entity_id = marked.product_id SET marked.stock_status = 0");
+        }
+    }
+
+    /**
+     * A child's default source item counts as stock too, because Magento saves it first, then marks the parent, and
+     * only then the child.
+     *
+     * @param list<int> $children
+     * @return string a query for their parents that are marked as in stock, although no child is available
+     */
+    private function selectSoldOutParents(array $children): string
     {
         $link = (new Products($this->database))->linkColumn();
-        $settings = $this->shop->objects->get(ScopeConfigInterface::class);
-        $backorders = (int) $settings->getValue('cataloginventory/item_options/backorders');
         $availableChild = "SELECT 1 FROM {catalog_product_super_link} sibling
             JOIN {catalog_product_entity} c ON c.entity_id = sibling.product_id AND NOT c.required_options
             JOIN {cataloginventory_stock_status} cs ON cs.product_id = c.entity_id
             JOIN {cataloginventory_stock_item} item ON item.product_id = c.entity_id
             LEFT JOIN {inventory_source_item} si ON si.sku = c.sku AND si.source_code = 'default'
             WHERE sibling.parent_id = l.parent_id AND (cs.stock_status
-                OR si.status AND (si.quantity > 0 OR IF(item.use_config_backorders, $backorders, item.backorders)))";
-        $sql = "SELECT DISTINCT p.entity_id FROM {catalog_product_super_link} l
+                OR si.status AND (si.quantity > {$this->itemOption('min_qty')} OR {$this->itemOption('backorders')}))";
+        return "SELECT DISTINCT p.entity_id FROM {catalog_product_super_link} l
             JOIN {catalog_product_entity} p ON p.$link = l.parent_id
             JOIN {cataloginventory_stock_status} s ON s.product_id = p.entity_id AND s.stock_status
-            WHERE l.product_id IN (?) AND NOT EXISTS ($availableChild)";
-        $parents = fn (array $batch): array => $this->database->ids($sql, $batch);
-        return Ids::distinct(array_merge(...array_map($parents, array_chunk($children, self::BATCH))));
+            WHERE l.product_id IN (" . implode(',', $children) . ") AND NOT EXISTS ($availableChild)";
+    }
+
+    /** An SQL expression for a stock item's own value, or else the shop's. */
+    private function itemOption(string $name): string
+    {
+        $settings = $this->shop->objects->get(ScopeConfigInterface::class);
+        $default = (float) $settings->getValue("cataloginventory/item_options/$name");
+        return "IF(item.use_config_$name, $default, item.$name)";
     }
 }

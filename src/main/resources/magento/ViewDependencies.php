@@ -14,14 +14,13 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
  */
 final class ViewDependencies
 {
-    public const STOCK = 'cataloginventory_stock';
     public const RULES = 'catalogrule_product';
     public const PRICE = 'catalog_product_price';
     public const SEARCH = 'catalogsearch_fulltext';
     /** The views that read the links, stock or options of a product. */
     public const PRODUCT_VIEWS = [...self::STOCKS, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH];
 
-    private const STOCKS = [self::STOCK, Products::INVENTORY];
+    private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
     private const ATTRIBUTES = 'catalog_product_attribute';
     /** By source, the dependent that misses some of its changes: those of tier prices, websites, anchors and rules. */

@@ -174,53 +174,65 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void parentThatSavingAChildMarksAsInStockIsIndexedAgain() throws Exception {
+    void parentThatSavingAChildMarksAsInStockIsCorrected() throws Exception {
         String markParent = "UPDATE m2_cataloginventory_stock_status SET stock_status = 1 WHERE product_id = 100";
         addConfigurableProduct();
         shop.change("inventory", 501);
         scheduledRun();
         scheduledRun();
-        assertThat(indexed(STOCK)).as("a child is in stock").isEmpty();
+        assertThat(parentIsInStock()).as("a child is in stock").isTrue();
 
         sql("""
                 UPDATE m2_cataloginventory_stock_status SET stock_status = 0;
                 DELETE FROM m2_price_ws1 WHERE website_id = 1""");
         shop.change("inventory", 501);
         watchRun();
-        assertThat(indexed(STOCK)).as("both are sold out").isEmpty();
-
-        sql(markParent + "; INSERT INTO m2_price_ws1 VALUES (100, 1)");
-        scheduledRun();
-        assertThat(indexed(STOCK)).as("marked after the update").containsExactly(100);
-        assertThat(indexed(SEARCH)).containsExactly(100);
-        pricedAt(60);
-        assertThat(indexed(STOCK)).as("checked only once more").isEmpty();
+        assertThat(indexed(PRICE)).as("both are sold out").isEmpty();
 
         sql(markParent);
+        assertThat(pricedAt(30)).containsExactly(100);
+        assertThat(parentIsInStock()).as("marked after the update").isFalse();
+        assertThat(indexed(SEARCH)).containsExactly(100);
+
+        sql(markParent);
+        assertThat(pricedAt(60)).as("checked only once more").isEmpty();
+
         shop.change("inventory", 501);
         watchRun();
-        watchRun();
-        assertThat(indexed(STOCK)).as("marked before the update").containsExactly(100);
+        assertThat(parentIsInStock()).as("marked before the update").isFalse();
+        assertThat(indexed(STOCK)).as("a later update could meet a restock").isEmpty();
     }
 
-    /** Magento marks the parent before the child, and an update in between would leave it sold out for good. */
+    /** Magento marks the parent before the child, and a correction in between would leave it sold out for good. */
     @ParameterizedTest
-    @CsvSource({"default, 5, 0, false", "default, 0, 1, false", "default, 0, 0, true", "other, 5, 0, true"})
-    void parentIsLeftAloneWhileAChildIsBeingRestocked(String source, int quantity, int backorders, boolean queued)
-            throws Exception {
+    @CsvSource(textBlock = """
+            default, 5, 0, 0, true
+            default, 0, 0, 1, true
+            default, 0, 0, 0, false
+            default, 2, 2, 0, false
+            other,   5, 0, 0, false
+            """)
+    void parentIsLeftAloneWhileAChildIsBeingRestocked(
+            String source, int quantity, int threshold, int backorders, boolean inStock) throws Exception {
         addConfigurableProduct();
         sql("""
                 UPDATE m2_cataloginventory_stock_status SET stock_status = product_id = 100;
-                DELETE FROM m2_price_ws1 WHERE website_id = 1;
                 UPDATE m2_inventory_source_item SET status = 1, source_code = '%s', quantity = %d;
-                UPDATE m2_cataloginventory_stock_item SET use_config_backorders = 0, backorders = %d
-                """.formatted(source, quantity, backorders));
+                UPDATE m2_cataloginventory_stock_item
+                  SET use_config_min_qty = 0, min_qty = %d, use_config_backorders = 0, backorders = %d
+                """.formatted(source, quantity, threshold, backorders));
 
         shop.change("inventory", 501);
         watchRun();
         scheduledRun();
 
-        assertThat(indexed(STOCK).contains(100)).isEqualTo(queued);
+        assertThat(parentIsInStock()).isEqualTo(inStock);
+    }
+
+    private boolean parentIsInStock() throws Exception {
+        return !shop.database()
+                .ask("SELECT 1 FROM m2_cataloginventory_stock_status WHERE product_id = 100 AND stock_status")
+                .isEmpty();
     }
 
     private void addConfigurableProduct() throws Exception {
@@ -230,7 +242,8 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 ALTER TABLE m2_inventory_source_item
                   ADD source_code TEXT DEFAULT ('default'), ADD status BOOL DEFAULT 0, ADD quantity INT DEFAULT 0;
                 CREATE TABLE m2_cataloginventory_stock_item
-                  SELECT 1 AS product_id, 1 AS use_config_backorders, 0 AS backorders;
+                  SELECT 1 AS product_id, 1 AS use_config_backorders, 0 AS backorders,
+                    1 AS use_config_min_qty, 0 AS min_qty;
                 CREATE TABLE m2_catalogrule (is_active BOOL)""");
     }
 
