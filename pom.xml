@@ -52,7 +52,8 @@
     <uplot.version>1.6.30</uplot.version>
     <vertx.version>5.2.3</vertx.version>
     <!-- An RST makes an assertion in Vert.x's own close path fail and swallows the end handler; production runs without assertions. -->
-    <surefire.argLine>-Duser.timezone=UTC -XX:+UseSerialGC -Xmx512m -da:io.vertx.redis.client.impl.RedisStandaloneConnection</surefire.argLine>
+    <!-- A node closes an idle connection after 10 s, and the JDK's client does not repeat a POST that meets that moment. -->
+    <surefire.argLine>-Duser.timezone=UTC -XX:+UseSerialGC -Xmx512m -Djdk.httpclient.keepalive.timeout=2 -da:io.vertx.redis.client.impl.RedisStandaloneConnection</surefire.argLine>
   </properties>
 
   <dependencyManagement>
