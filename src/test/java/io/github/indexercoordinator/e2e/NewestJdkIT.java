@@ -12,6 +12,9 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.Month;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class NewestJdkIT {
     private static final String JDK = System.getenv().getOrDefault("NEWEST_JDK_HOME", "");
+    private static final String SCHEDULE = "*/10 * * * *";
 
     @Test
     void theReadmesJobAndExecRunFromAnUnwritableDirectory() throws Exception {
@@ -35,12 +39,16 @@ final class NewestJdkIT {
                     .section("Protect a job")
                     .codeBlocks("yaml")
                     .get(0);
+            // A scheduled run during the test would cover the slot of the exec call.
+            Month distant = Instant.now().atZone(ZoneOffset.UTC).getMonth().plus(6);
+            assertThat(example).contains(SCHEDULE);
             Files.writeString(
                     folder.resolve("node.yaml"),
                     example.replace(
                                             "redis://redis.example.com:6379/5",
                                             site.redis().uri())
                                     .replace("smtps://USER:PASSWORD@mail.example.com", sink.smtpUri())
+                                    .replace(SCHEDULE, "*/10 * * %d *".formatted(distant.getValue()))
                                     .replace("/srv/shop", folder.toString())
                             + "http: { port: %d }\n".formatted(Ports.free()));
             Path log = folder.resolve("node.log");
