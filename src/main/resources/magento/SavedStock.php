@@ -65,7 +65,7 @@ final class SavedStock
     private function lackingRules(array $children): array
     {
         $lacking = [];
-        $hasRules = $children && $this->database->ids('SELECT 1 FROM {catalogrule} WHERE is_active LIMIT 1');
+        $hasRules = (bool) $this->database->ids('SELECT 1 FROM {catalogrule} WHERE is_active LIMIT 1');
         foreach ($hasRules ? array_chunk($children, self::BATCH) : [] as $batch) {
             // Loaded for each batch, because a rule remembers its matches.
             foreach ($this->shop->objects->create(Rules::class)->addFieldToFilter('is_active', 1) as $id => $rule) {
