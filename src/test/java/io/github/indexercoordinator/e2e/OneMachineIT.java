@@ -99,6 +99,9 @@ final class OneMachineIT extends InstalledFleetSite {
         assertThat(first.awaitExit(3)).isEmpty();
         assertThat(waiting.awaitExit(0)).isEqualTo("other\n");
         assertThat(fleet.operate("runs", "feed")).contains("exec failed: exit code 3");
+        // The queued run must not compete with the next exec.
+        fleet.awaitDone("feed", "held");
+        assertThat(fleet.journal()).containsExactly("first started", "first ended", "feed");
 
         Call signalled = startExec(exec, "signalled");
         signalled.process().destroy();
