@@ -29,17 +29,20 @@ final class SavedStock
         $sql = 'SELECT DISTINCT product_id FROM {catalog_product_super_link} WHERE product_id IN (?)';
         $hasConfigurables = $this->database->hasTable('catalog_product_super_link');
         if ($children = $hasConfigurables ? $this->database->ids($sql, $products) : []) {
-            $this->database->setFlag(self::FLAG, ['ids' => Ids::distinct([...$this->checked(), ...$children])]);
+            $checked = $this->checked();
+            $checked['ids'] = Ids::distinct([...$checked['ids'], ...$children]);
+            $this->database->setFlag(self::FLAG, $checked);
             $this->repair($children);
         }
     }
 
-    /** Repeats the checks once, because the saving process may not have finished. */
+    /** The saving process may not have finished. Two scheduled runs repeat a check, which spans at least a minute. */
     public function checkAgain(): void
     {
-        if ($checked = $this->checked()) {
-            $this->repair($checked);
-            $this->database->setFlag(self::FLAG, []);
+        ['ids' => $recent, 'earlier' => $earlier] = $this->checked();
+        if ($children = Ids::distinct([...$recent, ...$earlier])) {
+            $this->repair($children);
+            $this->database->setFlag(self::FLAG, $recent ? ['earlier' => $recent] : []);
         }
     }
 
@@ -50,10 +53,11 @@ final class SavedStock
         array_map($this->markParentsAsSoldOut(...), array_chunk($children, self::BATCH));
     }
 
-    /** @return list<int> */
+    /** @return array{ids: list<int>, earlier: list<int>} the children saved since and before the last scheduled run */
     private function checked(): array
     {
-        return $this->database->flag(self::FLAG)['ids'] ?? [];
+        $flag = $this->database->flag(self::FLAG);
+        return ['ids' => $flag['ids'] ?? [], 'earlier' => $flag['earlier'] ?? []];
     }
 
     /**
@@ -93,10 +97,12 @@ final class SavedStock
      */
     private function markParentsAsSoldOut(array $children): void
     {
-        $parents = $this->selectSoldOutParents($children);
+        $parents = $this->selectSoldOutParents('l.product_id', $children);
         if ($this->database->hasTable('inventory_source_item') && $wrong = $this->database->ids($parents)) {
             // Queued first, in case the run is killed. The price view also purges them, and queues them for search.
             $this->dependencies->changed($wrong, [ViewDependencies::PRICE]);
+            // The statement locks the rows that it reads, so it leaves out the other families.
+            $parents = $this->selectSoldOutParents('p.entity_id', $wrong);
             $this->database->execute("UPDATE {cataloginventory_stock_status} marked
                 JOIN ($parents) parent ON parent.entity_id = marked.product_id SET marked.stock_status = 0");
         }
@@ -104,25 +110,28 @@ final class SavedStock
 
     /**
      * A child's default source item counts as stock too, because Magento saves it first, then marks the parent, and
-     * only then the child.
+     * only then the child. An enabled child without a status counts until the stock view has indexed it.
      *
-     * @param list<int> $children
-     * @return string a query for their parents that are marked as in stock, although no child is available
+     * @param list<int> $ids the values of the column to select by
+     * @return string a query for the parents that are marked as in stock, although no child is available
      */
-    private function selectSoldOutParents(array $children): string
+    private function selectSoldOutParents(string $column, array $ids): string
     {
         $link = (new Products($this->database))->linkColumn();
+        $enabled = "SELECT 1 FROM {catalog_product_entity_int} v JOIN {eav_attribute} USING (attribute_id)
+            WHERE v.$link = c.$link AND attribute_code = 'status' AND v.value = 1";
+        $hasStock = "cs.stock_status OR NOT {$this->itemOption('manage_stock')}
+            OR si.status AND (si.quantity > {$this->itemOption('min_qty')} OR {$this->itemOption('backorders')})";
         $availableChild = "SELECT 1 FROM {catalog_product_super_link} sibling
             JOIN {catalog_product_entity} c ON c.entity_id = sibling.product_id AND NOT c.required_options
-            JOIN {cataloginventory_stock_status} cs ON cs.product_id = c.entity_id
-            JOIN {cataloginventory_stock_item} item ON item.product_id = c.entity_id
+            LEFT JOIN {cataloginventory_stock_status} cs ON cs.product_id = c.entity_id
+            LEFT JOIN {cataloginventory_stock_item} item ON item.product_id = c.entity_id
             LEFT JOIN {inventory_source_item} si ON si.sku = c.sku AND si.source_code = 'default'
-            WHERE sibling.parent_id = l.parent_id AND (cs.stock_status
-                OR si.status AND (si.quantity > {$this->itemOption('min_qty')} OR {$this->itemOption('backorders')}))";
+            WHERE sibling.parent_id = l.parent_id AND IF(cs.product_id IS NULL, EXISTS ($enabled), $hasStock)";
         return "SELECT DISTINCT p.entity_id FROM {catalog_product_super_link} l
             JOIN {catalog_product_entity} p ON p.$link = l.parent_id
             JOIN {cataloginventory_stock_status} s ON s.product_id = p.entity_id AND s.stock_status
-            WHERE l.product_id IN (" . implode(',', $children) . ") AND NOT EXISTS ($availableChild)";
+            WHERE $column IN (" . implode(',', $ids) . ") AND NOT EXISTS ($availableChild)";
     }
 
     /** An SQL expression for a stock item's own value, or else the shop's. */

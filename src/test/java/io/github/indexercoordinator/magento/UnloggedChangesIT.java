@@ -166,7 +166,8 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("DELETE FROM m2_catalogrule_product");
         scheduledRun();
         assertThat(indexed(RULES)).as("removed after the update").containsExactly(1);
-        assertThat(pricedAt(60)).isEmpty();
+        scheduledRun();
+        assertThat(pricedAt(120)).isEmpty();
 
         shop.change("inventory", 501);
         watchRun();
@@ -195,7 +196,12 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(SEARCH)).containsExactly(100);
 
         sql(markParent);
-        assertThat(pricedAt(60)).as("checked only once more").isEmpty();
+        assertThat(pricedAt(90))
+                .as("a slow save outlasts the next scheduled run")
+                .containsExactly(100);
+
+        sql(markParent);
+        assertThat(pricedAt(150)).as("checked only twice more").isEmpty();
 
         shop.change("inventory", 501);
         watchRun();
@@ -229,6 +235,37 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(parentIsInStock()).isEqualTo(inStock);
     }
 
+    /** A new or newly enabled child has no status until the stock view has indexed it. A disabled one never has. */
+    @ParameterizedTest
+    @CsvSource({"1, true, true", "1, false, true", "2, true, false"})
+    void childWithoutStockStatusCountsIfItIsEnabled(int status, boolean hasStockItem, boolean inStock)
+            throws Exception {
+        addConfigurableProduct();
+        sql("""
+                DELETE FROM m2_cataloginventory_stock_status WHERE product_id = 1;
+                DELETE FROM m2_cataloginventory_stock_item WHERE NOT %b;
+                UPDATE m2_inventory_source_item SET status = 1, quantity = 5;
+                UPDATE m2_catalog_product_entity_int SET value = %d""".formatted(hasStockItem, status));
+
+        shop.change("inventory", 501);
+        watchRun();
+
+        assertThat(parentIsInStock()).isEqualTo(inStock);
+    }
+
+    @Test
+    void childWhoseStockIsNoLongerManagedCountsBeforeItIsIndexed() throws Exception {
+        addConfigurableProduct();
+        sql("""
+                UPDATE m2_cataloginventory_stock_status SET stock_status = product_id = 100;
+                UPDATE m2_cataloginventory_stock_item SET manage_stock = 0""");
+
+        shop.change("inventory", 501);
+        watchRun();
+
+        assertThat(parentIsInStock()).isTrue();
+    }
+
     private boolean parentIsInStock() throws Exception {
         return !shop.database()
                 .ask("SELECT 1 FROM m2_cataloginventory_stock_status WHERE product_id = 100 AND stock_status")
@@ -243,7 +280,9 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                   ADD source_code TEXT DEFAULT ('default'), ADD status BOOL DEFAULT 0, ADD quantity INT DEFAULT 0;
                 CREATE TABLE m2_cataloginventory_stock_item
                   SELECT 1 AS product_id, 1 AS use_config_backorders, 0 AS backorders,
-                    1 AS use_config_min_qty, 0 AS min_qty;
+                    1 AS use_config_min_qty, 0 AS min_qty, 0 AS use_config_manage_stock, 1 AS manage_stock;
+                CREATE TABLE m2_eav_attribute SELECT 9 AS attribute_id, 'status' AS attribute_code;
+                CREATE TABLE m2_catalog_product_entity_int SELECT 1 AS entity_id, 9 AS attribute_id, 1 AS value;
                 CREATE TABLE m2_catalogrule (is_active BOOL)""");
     }
 
