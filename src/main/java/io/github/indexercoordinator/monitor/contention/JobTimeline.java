@@ -59,6 +59,10 @@ public record JobTimeline(
             return reason.equals("trigger");
         }
 
+        Begin asTriggered() {
+            return new Begin(at, node, "trigger", runId, triggerId, previousNode, previousRun);
+        }
+
         /** Whether its triggers were queued first. */
         boolean waited() {
             return reason.equals("queued");

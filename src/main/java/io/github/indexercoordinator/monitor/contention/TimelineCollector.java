@@ -17,6 +17,7 @@ import io.github.indexercoordinator.monitor.contention.JobTimeline.Loss;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Wait;
 import io.github.indexercoordinator.monitor.history.SkipCount;
+import io.github.indexercoordinator.trigger.SchedulePoller;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,8 +25,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -61,6 +64,16 @@ final class TimelineCollector implements Consumer<JsonObject> {
         private final List<Skip> skips = new ArrayList<>();
         private final List<JsonObject> newestRuns = new ArrayList<>();
         private final List<JsonObject> newestSkips = new ArrayList<>();
+        private final Set<String> scheduledRuns = new HashSet<>();
+        private final Set<String> queuedTriggers = new HashSet<>();
+
+        /** A busy node stores a slot for the others, so its run has the reason "queued" without having waited. */
+        private Begin corrected(Begin begin) {
+            boolean onlyStored = begin.waited()
+                    && scheduledRuns.contains(begin.runId())
+                    && begin.triggerId().filter(queuedTriggers::contains).isEmpty();
+            return onlyStored ? begin.asTriggered() : begin;
+        }
     }
 
     @Override
@@ -82,6 +95,9 @@ final class TimelineCollector implements Consumer<JsonObject> {
             if (won.run().kind().countsAsResult()) {
                 job.begins.add(begin(node, won));
             }
+            if (won.run().source().equals(SchedulePoller.SOURCE)) {
+                job.scheduledRuns.add(won.run().runId());
+            }
             keep(published.json(), job.newestRuns, 2 * newestRuns);
         } else if (event instanceof Released released) {
             if (released.run().kind().countsAsResult()) {
@@ -94,7 +110,8 @@ final class TimelineCollector implements Consumer<JsonObject> {
             keep(published.json(), job.newestRuns, 2 * newestRuns);
         } else if (event instanceof LockLost) {
             job.losses.add(new Loss(at, node));
-        } else if (event instanceof Queued) {
+        } else if (event instanceof Queued queued) {
+            queued.triggerId().ifPresent(job.queuedTriggers::add);
             job.waits.add(new Wait(at, node));
         } else if (event instanceof Skipped skipped) {
             job.skips.add(skip(node, skipped));
@@ -153,7 +170,7 @@ final class TimelineCollector implements Consumer<JsonObject> {
                 indexer,
                 since,
                 until,
-                inOrder(job.begins, Begin::at),
+                inOrder(job.begins.stream().map(job::corrected).toList(), Begin::at),
                 inOrder(job.ends, End::at),
                 inOrder(job.losses, Loss::at),
                 inOrder(job.waits, Wait::at),

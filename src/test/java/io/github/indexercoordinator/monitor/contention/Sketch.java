@@ -31,6 +31,22 @@ final class Sketch {
         began(at, node, event().put("reason", "queued"));
     }
 
+    void slotQueued(Duration at, String node, String slot) {
+        tell(
+                "queued",
+                at,
+                node,
+                event().put("reason", "group").put("source", "schedule").put("triggerId", slot));
+    }
+
+    /** The run of a schedule slot that was stored before it started. */
+    void storedSlotStarted(Duration at, String node, String slot) {
+        began(
+                at,
+                node,
+                event().put("reason", "queued").put("source", "schedule").put("triggerId", slot));
+    }
+
     /** A run that begins again what a dead node had begun. */
     void takenOver(Duration at, String node, String from) {
         began(at, node, event().put("reason", "takeover").put("previousNode", from));

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.contention;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -60,6 +61,19 @@ class TimelineJsonTest {
         assertEquals(1, json.getLong("queued"));
         assertEquals(1, json.getLong("wonAfterWaiting"));
         assertEquals(1, json.getLong("tries"));
+    }
+
+    @Test
+    void slotThatABusyNodeLeftToTheOthersIsWonImmediately() {
+        sketch.storedSlotStarted(ofMinutes(3), "web2", "00:02");
+        sketch.slotQueued(ofMinutes(2), "web1", "00:02");
+        sketch.storedSlotStarted(ofMinutes(1), "web2", "00:01");
+
+        assertThat(json(sketch.timeline()).getMap())
+                .containsEntry("won", 1L)
+                .containsEntry("queued", 1L)
+                .containsEntry("wonAfterWaiting", 1L)
+                .containsEntry("tries", 2L);
     }
 
     /** Anybody may write into the history. */
