@@ -14,6 +14,10 @@ tarball() {
 purge_package web1
 on web1 install -d -o 10001 '/srv/my tools'
 on web1 "${user[@]}" sh -c 'tar -xzf /dist/*.tar.gz -C "/srv/my tools"'
+pages=$(grep -oP '\]\(\K[^)]+' "$WORK/web1$home/README.md")
+for page in $pages; do
+  on web1 test -s "$home/$page"
+done
 on web1 install -o 10001 -m 600 /dev/null "$home/conf/coordinator.yaml"
 cat >"$WORK/web1$home/conf/coordinator.yaml" <<'YAML'
 redis: { uris: ["redis://redis.example.com:6379/5"] }
