@@ -18,8 +18,8 @@ final class Latency
     {
         $this->shop->configure(['probe/job/schedule' => '']);
         $this->shop->reset();
-        // Prices differ from those of earlier checks, so that every write is a change.
-        $price = 100 + time() % 1000 * 2;
+        // Prices differ from those of the reset and of earlier checks, so that every write is a change.
+        $price = 200 + time() % 1000 * 2;
         $this->nodes->start();
         $this->nodes->trigger('index_cron', '--wait');
         $search = new SearchEngine($this->shop);

@@ -31,7 +31,7 @@ final class Overlap
         $isolation = $this->shop->sql("SHOW VARIABLES LIKE 't%_isolation'");
         echo "isolation level: {$isolation[0]['Value']}\n";
         // Prices differ from those of earlier checks, so that every write is a change.
-        $price = 100 + time() % 1000 * 4;
+        $price = 200 + time() % 1000 * 4;
 
         $this->shop->reset();
         $finish = $this->shop->cron(...);
