@@ -52,6 +52,9 @@ final class InvalidIndexes
         }
         $started = time();
         SearchWrites::check($this->shop);
+        if ($id === 'catalogsearch_fulltext') {
+            (new RejectedProducts($this->shop))->forgetOverflow();
+        }
         $this->shop->database->setFlag($unpurged, ['since' => $started]);
         RebuildCheckpoint::record($this->shop, [$id]);
         $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));

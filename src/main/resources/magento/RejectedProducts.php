@@ -8,6 +8,8 @@ namespace IndexerCoordinator\Cron;
 final class RejectedProducts
 {
     private const FLAG = 'rejected';
+    /** Set while the list is incomplete. */
+    private const OVERFLOW = 'rejected_overflow';
     private const MAX_PRODUCTS = 1000;
     private const MAX_REASON_BYTES = 200;
     private const REVIEW_BATCH = 20;
@@ -24,6 +26,9 @@ final class RejectedProducts
         $sql = 'SELECT entity_id, sku FROM {catalog_product_entity} WHERE entity_id IN (?)';
         foreach (array_column($database->rows($sql, array_keys($reasons)), 'sku', 'entity_id') as $id => $sku) {
             $products[$id] = ['sku' => "$sku", 'reason' => Shop::printable($reasons[$id], self::MAX_REASON_BYTES)];
+        }
+        if (count($products) > self::MAX_PRODUCTS) {
+            $database->setFlag(self::OVERFLOW, ['due' => true]);
         }
         $database->setFlag(self::FLAG, array_slice($products, 0, self::MAX_PRODUCTS, preserve_keys: true));
     }
@@ -43,5 +48,17 @@ final class RejectedProducts
             }
             $database->setFlag(self::FLAG, array_diff_key($database->flag(self::FLAG), array_flip($repaired)));
         }
+        // Only a rebuild shows whether the products that did not fit on the list are still rejected.
+        if ($database->flag(self::OVERFLOW) && !$database->flag(self::FLAG)) {
+            echo ViewDependencies::SEARCH . ": invalidated, because more products were rejected than were listed\n";
+            $this->shop->invalidate(ViewDependencies::SEARCH);
+            $this->forgetOverflow();
+        }
+    }
+
+    /** Call this if the search index is invalid, because its rebuild meets every rejection again. */
+    public function forgetOverflow(): void
+    {
+        $this->shop->database->setFlag(self::OVERFLOW, []);
     }
 }

@@ -3,7 +3,9 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -268,6 +270,29 @@ final class StorefrontIT extends PhpScriptFixture {
         shop.set("document-1", "");
         scheduledRun();
         assertThat(shop.database().ask(list)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, invalid", "true, valid"})
+    void rejectionBeyondTheListIsFoundByOneRebuild(boolean rebuilt, String state) throws Exception {
+        JsonObject full = new JsonObject();
+        IntStream.rangeClosed(2, 1001).forEach(id -> full.put(String.valueOf(id), JsonObject.of()));
+        shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_rejected', '%s')".formatted(full));
+        shop.set("search", "400 mapper_parsing_exception");
+        shop.change(SEARCH, 1);
+        watchRun();
+        if (rebuilt) {
+            shop.set("search", "");
+            shop.setStatus(SEARCH, "invalid");
+            run(0, PhpScript.REINDEX_INVALID, SEARCH);
+        }
+
+        scheduledRun();
+        assertThat(shop.database().state(SEARCH)).isEqualTo(state);
+
+        shop.setStatus(SEARCH, "valid");
+        scheduledRun();
+        assertThat(shop.database().state(SEARCH)).isEqualTo("valid");
     }
 
     @Test
