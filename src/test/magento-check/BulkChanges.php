@@ -17,7 +17,7 @@ final class BulkChanges
 {
     private const KINDS = [
         'link', 'unlink', 'options', 'price', 'stock', 'sources', 'tiers', 'replace', 'delete', 'killed',
-        'mass', 'save', 'remove', 'dated',
+        'mass', 'save', 'remove', 'dated', 'listed', 'unlisted',
     ];
     /** Exactly 24 hours apart. */
     private const TODAY = 'Pacific/Honolulu';
@@ -57,6 +57,9 @@ final class BulkChanges
             ['sku' => "$family-1", 'special_price' => 5, 'special_price_to_date' => self::date(self::TODAY)],
             ['sku' => "$family-2", 'special_price' => 9, 'special_price_from_date' => self::date(self::TOMORROW)],
         ]));
+        // A parent is listed in its categories only while it has an enabled child.
+        $disabled = [...self::skus('listed', '1', '2'), ...self::skus('unlisted', '2')];
+        $this->call(['updateAll', $disabled, ['status' => 2]]);
         $this->importOptions(5);
         $this->families->discount('Probe sale');
         $this->shop->sql('DELETE FROM {importexport_importdata}');
@@ -82,6 +85,8 @@ final class BulkChanges
         return [
             $import('new', $this->products(...)),
             $import('link', fn (string $family) => $this->families->links($family, 0, 1, 2)),
+            $import('listed', fn (string $family) => $this->families->links($family, 0, 1, 2)),
+            $import('unlisted', $child([]), 'catalog_product', 'delete'),
             $import('unlink', fn (string $family) => $this->families->links($family, mt_rand(1, 2))),
             $import('price', $child(['price' => mt_rand(1, 90)])),
             $import('stock', $child(['qty' => 0, 'is_in_stock' => 0])),
@@ -116,14 +121,12 @@ final class BulkChanges
     /** @return list<callable(): void> */
     private function apiCalls(): array
     {
-        $skus = fn (string $kind, string ...$members): array
-            => self::each($kind, fn (string $family): array => preg_filter('/^/', "$family-", $members));
         return [
-            fn () => $this->call(['updateAll', $skus('mass', '0', '1'), ['price' => mt_rand(1, 90)]]),
-            fn () => $this->call(['updateAll', $skus('mass', '2'), ['status' => 2]]),
-            fn () => $this->call(['save', $skus('save', '1'), ['price' => mt_rand(1, 90)]]),
-            fn () => $this->call(['save', $skus('save', ...Families::PARENTS), ['name' => 'Renamed']]),
-            fn () => $this->call(['delete', $skus('remove', '1', Families::PARENTS[mt_rand(0, 2)])]),
+            fn () => $this->call(['updateAll', self::skus('mass', '0', '1'), ['price' => mt_rand(1, 90)]]),
+            fn () => $this->call(['updateAll', self::skus('mass', '2'), ['status' => 2]]),
+            fn () => $this->call(['save', self::skus('save', '1'), ['price' => mt_rand(1, 90)]]),
+            fn () => $this->call(['save', self::skus('save', ...Families::PARENTS), ['name' => 'Renamed']]),
+            fn () => $this->call(['delete', self::skus('remove', '1', Families::PARENTS[mt_rand(0, 2)])]),
         ];
     }
 
@@ -137,6 +140,12 @@ final class BulkChanges
     private static function each(string $kind, callable $rows): array
     {
         return [...$rows("probe-$kind-plain"), ...$rows("probe-$kind-sale")];
+    }
+
+    /** @return list<string> those members of both families of a kind */
+    private static function skus(string $kind, string ...$members): array
+    {
+        return self::each($kind, fn (string $family): array => preg_filter('/^/', "$family-", $members));
     }
 
     private function arrangeCategories(string $discounted, string $plain, bool $anchored): void

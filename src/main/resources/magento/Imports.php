@@ -17,8 +17,8 @@ final class Imports
     private const STOCK = 'cataloginventory_stock_item';
     /** The age at which an unfinished bunch is first examined. This is repeated whenever its age has doubled. */
     private const FIRST_EXAMINATION = 60;
-    /** From this age on, Magento deletes an unfinished bunch too. */
-    private const EXPIRY = 86400;
+    /** Magento deletes an unfinished bunch after a day. Saves that are older than this do not count as its import. */
+    private const MAX_LOOKBACK = 86400;
 
     /** By table, a query for what an import writes after the attributes. */
     private const LATE_WRITES = [
@@ -44,10 +44,10 @@ final class Imports
     /** @param callable(list<int>): void $queue receives the products before they count as handled */
     public function find(callable $queue): void
     {
-        if (!$this->database->hasTable(self::TABLE)) {
+        $counter = $this->counter();
+        if ($counter === null) {
             return;
         }
-        $counter = $this->counter();
         $last = $this->database->flag('imports') + ['counter' => $counter, 'seen' => 0, 'open' => []];
         $seen = $counter < $last['counter'] ? 0 : $last['seen'];
         $sql = 'SELECT id, entity, is_processed, UNIX_TIMESTAMP(updated_at) AS time FROM {' . self::TABLE . '}'
@@ -75,10 +75,18 @@ final class Imports
         $this->database->setFlag('imports', $record + ['time' => $this->now]);
     }
 
-    /** The highest id ever given to a bunch. MySQL caches the value in information_schema for a day. */
-    private function counter(): int
+    /**
+     * The highest id ever given to a bunch. MySQL caches the value in information_schema for a day.
+     *
+     * @return int|null null if the shop does not record the end of an import, as before Magento 2.4.6
+     */
+    private function counter(): ?int
     {
-        $definition = $this->database->rows('SHOW CREATE TABLE {' . self::TABLE . '}', [])[0]['Create Table'];
+        $sql = 'SHOW CREATE TABLE {' . self::TABLE . '}';
+        $definition = $this->database->hasTable(self::TABLE) ? $this->database->rows($sql, [])[0]['Create Table'] : '';
+        if (!str_contains($definition, 'is_processed')) {
+            return null;
+        }
         return preg_match('/ AUTO_INCREMENT=(\d+)/', $definition, $next) ? $next[1] - 1 : 0;
     }
 
@@ -94,7 +102,7 @@ final class Imports
         $new = array_filter(array_keys($bunches), fn (int $id): bool => $id > $last['counter'] && $id <= $counter);
         $starts = count($new) === $counter - $last['counter'] ? [] : [$last['time']];
         foreach (array_diff_key($last['open'], $bunches) as ['checked' => $checked]) {
-            $starts[] = $last['time'] - $checked < self::EXPIRY ? $checked : $last['time'];
+            $starts[] = max($checked, $last['time'] - self::MAX_LOOKBACK);
         }
         return $starts ? $this->products->savedSince(min($starts)) : [];
     }

@@ -13,6 +13,8 @@ final class Products
     public const CATEGORY_TREE = 'catalog_category_product';
     /** The view whose changelog has the ids of catalog rules. */
     public const RULE_DEFINITIONS = 'catalogrule_rule';
+    /** An SQL condition for the product table. */
+    public const IS_COMPOSITE = "type_id IN ('configurable', 'bundle', 'grouped')";
 
     private const WHERE = 'SELECT entity_id FROM {catalog_product_entity} WHERE';
     private const BATCH = 10000;
@@ -69,6 +71,15 @@ final class Products
     public function children(array $products): array
     {
         return $this->select("SELECT child_id FROM {$this->links()} WHERE entity_id IN (?)", $products);
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> those whose type can have children
+     */
+    public function composite(array $products): array
+    {
+        return $this->select(self::WHERE . ' entity_id IN (?) AND ' . self::IS_COMPOSITE, $products);
     }
 
     /**

@@ -38,10 +38,11 @@ final class RemovedLinks
         $known = $state['newest'] ?? $newest;
         $hash = "CRC32(MD5(CONCAT(id, '/', other)))";
         // The comparison leaves out the links of new products, which would queue every product in their buckets.
+        // UNION removes the copies of a link in Adobe Commerce's product versions, which would cancel each other out.
         $sql = 'SELECT id % ' . self::BUCKETS . " AS bucket, BIT_XOR($hash) AS checksum,"
             . " BIT_XOR(IF(GREATEST(id, other) <= $known, $hash, 0)) AS of_known"
             . " FROM (SELECT entity_id AS id, child_id AS other FROM $links"
-            . " UNION ALL SELECT child_id, entity_id FROM $links) ends GROUP BY 1";
+            . " UNION SELECT child_id, entity_id FROM $links) ends GROUP BY 1";
         $buckets = $this->database->rows($sql, []);
         if (isset($state['time'])) {
             $old = $this->database->flag(self::CHECKSUMS);
@@ -49,7 +50,7 @@ final class RemovedLinks
             // A link that was added and removed between two comparisons shows only in the parent's time of saving.
             $queue($this->database->ids(
                 'SELECT entity_id FROM {catalog_product_entity} WHERE entity_id % ' . self::BUCKETS . ' IN (?)'
-                    . " OR type_id IN ('configurable', 'bundle', 'grouped') AND " . Products::isSaved($state['time']),
+                    . ' OR ' . Products::IS_COMPOSITE . ' AND ' . Products::isSaved($state['time']),
                 $changed
             ));
         }

@@ -122,12 +122,14 @@ final class SavedStock
             WHERE v.$link = c.$link AND attribute_code = 'status' AND v.value = 1";
         $hasStock = "cs.stock_status OR NOT {$this->itemOption('manage_stock')}
             OR si.status AND (si.quantity > {$this->itemOption('min_qty')} OR {$this->itemOption('backorders')})";
-        $availableChild = "SELECT 1 FROM {catalog_product_super_link} sibling
+        // In Adobe Commerce, each scheduled version of a parent has its own children.
+        $availableChild = "SELECT 1 FROM {catalog_product_entity} version
+            JOIN {catalog_product_super_link} sibling ON sibling.parent_id = version.$link
             JOIN {catalog_product_entity} c ON c.entity_id = sibling.product_id AND NOT c.required_options
             LEFT JOIN {cataloginventory_stock_status} cs ON cs.product_id = c.entity_id
             LEFT JOIN {cataloginventory_stock_item} item ON item.product_id = c.entity_id
             LEFT JOIN {inventory_source_item} si ON si.sku = c.sku AND si.source_code = 'default'
-            WHERE sibling.parent_id = l.parent_id AND IF(cs.product_id IS NULL, EXISTS ($enabled), $hasStock)";
+            WHERE version.entity_id = p.entity_id AND IF(cs.product_id IS NULL, EXISTS ($enabled), $hasStock)";
         return "SELECT DISTINCT p.entity_id FROM {catalog_product_super_link} l
             JOIN {catalog_product_entity} p ON p.$link = l.parent_id
             JOIN {cataloginventory_stock_status} s ON s.product_id = p.entity_id AND s.stock_status

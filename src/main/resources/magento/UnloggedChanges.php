@@ -43,8 +43,8 @@ final class UnloggedChanges
     /** @param list<int> $products */
     private function imported(array $products): void
     {
-        if ($this->products->children($products)) {
-            $this->links->suspect(); // The import may have replaced other children.
+        if ($this->products->children($products) || $this->products->composite($products)) {
+            $this->links->suspect(); // The import may have replaced or removed children.
         }
         $this->relinked($products);
     }

@@ -18,7 +18,9 @@ final class ViewDependencies
     public const PRICE = 'catalog_product_price';
     public const SEARCH = 'catalogsearch_fulltext';
     /** The views that read the links, stock or options of a product. */
-    public const PRODUCT_VIEWS = [...self::STOCKS, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH];
+    public const PRODUCT_VIEWS = [
+        ...self::STOCKS, self::CATEGORIES, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH,
+    ];
 
     private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
@@ -87,12 +89,15 @@ final class ViewDependencies
             (new SavedStock($this->shop, $this))->check($products);
         }
         $stale = $this->staleAfter($queue->id, $products);
+        $tree = $queue->id === Products::CATEGORY_TREE ? new CategoryTree($this->shop->database) : null;
+        $changed = $tree ? $this->products->of($queue->id, $tree->rearranged() ?? $queue->unprocessed()) : $products;
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
-                $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $products : $stale);
+                $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $changed : $stale);
             }
         }
+        $tree?->remember();
         if ($former) {
             $this->shop->database->setFlag(self::FORMER_PRODUCTS, []);
         }

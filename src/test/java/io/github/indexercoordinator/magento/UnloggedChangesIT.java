@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UnloggedChangesIT extends PhpScriptFixture {
     private static final String RULES = "catalogrule_product";
     private static final String ATTRIBUTES = "catalog_product_attribute";
+    private static final String CATEGORIES = "catalog_product_category";
+    private static final String CATEGORY_TREE = "catalog_category_product";
     private static final long START = 1_900_000_000;
 
     @BeforeEach
@@ -34,7 +36,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
         sql("UPDATE m2_importexport_importdata SET is_processed = 1");
         assertThat(pricedAt(2)).containsExactlyInAnyOrder(1, 100);
-        for (String view : List.of(STOCK, RULES, ATTRIBUTES, SEARCH)) {
+        for (String view : List.of(STOCK, CATEGORIES, RULES, ATTRIBUTES, SEARCH)) {
             assertThat(indexed(view)).as(view).containsExactlyInAnyOrder(1, 100);
         }
         assertThat(indexed("inventory")).contains(501);
@@ -75,6 +77,50 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
+    void lastChildThatAnImportHasUnlinkedIsIndexed() throws Exception {
+        check(100);
+        sql("""
+                UPDATE m2_catalog_product_entity SET type_id = 'configurable' WHERE entity_id = 100;
+                DELETE FROM m2_catalog_product_relation;
+                UPDATE m2_importexport_importdata SET is_processed = 1""");
+        assertThat(pricedAt(60)).containsExactlyInAnyOrder(1, 100);
+    }
+
+    @Test
+    void killedImportOfAnOldFileIsFoundAfterItsRowsWereDeleted() throws Exception {
+        int hour = 3600;
+        check(7);
+        assertThat(pricedAt(17 * hour)).isEmpty();
+        save(7, 20 * hour);
+        assertThat(pricedAt(25 * hour)).as("not due").isEmpty();
+        sql("DELETE FROM m2_importexport_importdata");
+        assertThat(pricedAt(25 * hour + 60)).containsExactly(7);
+    }
+
+    @Test
+    void importTableOfAnOlderMagentoFailsNoRun() throws Exception {
+        check(7);
+        sql("ALTER TABLE m2_importexport_importdata DROP is_processed, DROP updated_at");
+        assertThat(pricedAt(60)).isEmpty();
+    }
+
+    @Test
+    void deletedChildOfAParentWithTwoVersionsIsFoundInAdobeCommerce() throws Exception {
+        addSecondVersionOfTheParent();
+        sql("""
+                INSERT INTO m2_catalog_product_relation VALUES (9100, 2), (19100, 2);
+                DELETE FROM m2_flag WHERE flag_code LIKE '%links_state'""");
+        assertThat(pricedAt(60)).isEmpty();
+
+        sql("""
+                DELETE FROM m2_catalog_product_entity WHERE entity_id = 1;
+                DELETE FROM m2_catalog_product_relation WHERE child_id = 1""");
+        shop.change(PRICE, 1);
+        watchRun();
+        assertThat(pricedAt(120)).containsExactlyInAnyOrder(2, 100);
+    }
+
+    @Test
     void linksOfNewProductsQueueNoProductThatSharesTheirChecksum() throws Exception {
         sql("""
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price) VALUES
@@ -111,7 +157,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         scheduledRun();
         assertThat(indexed(PRICE)).containsExactly(1, 100);
         assertThat(indexed(ATTRIBUTES)).containsExactly(1, 100);
-        assertThat(indexed("catalog_product_category")).containsExactly(1);
+        assertThat(indexed(CATEGORIES)).containsExactly(1, 100);
         assertThat(pricedAt(60)).isEmpty();
     }
 
@@ -140,17 +186,50 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @ParameterizedTest
     @CsvSource({"category_ids, true", "color, false"})
     void productsBelowAMovedCategoryReachSearchAndCategoryRules(String condition, boolean affected) throws Exception {
-        sql("""
-                CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
-                INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
-                INSERT INTO m2_catalog_category_product VALUES (5, 7);
-                CREATE TABLE m2_catalogrule SELECT 1 AS rule_id, 1 AS is_active, '%s' AS conditions_serialized
-                """.formatted(condition));
-        shop.change("catalog_category_product", 2);
-        shop.change("catalog_category_product", 4);
+        addCategories(condition);
+        shop.change(CATEGORY_TREE, 2);
+        shop.change(CATEGORY_TREE, 4);
         watchRun();
         assertThat(indexed(RULES)).isEqualTo(affected ? List.of(7) : List.of());
         assertThat(indexed(SEARCH)).containsExactly(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            INSERT INTO m2_catalog_category_entity VALUES (6, '1/2/4/6')                  | false
+            INSERT INTO m2_catalog_category_entity_int VALUES (4, 0, 3, 1)                | false
+            INSERT INTO m2_catalog_category_entity_int VALUES (4, 0, 1, 1)                | true
+            INSERT INTO m2_catalog_category_entity_int VALUES (5, 1, 2, 0)                | true
+            UPDATE m2_catalog_category_entity SET path = '1/2/5' WHERE entity_id = 5      | true
+            """)
+    void categoryEditQueuesItsBranchOnlyIfItChangesWhereProductsAreListed(String edit, boolean queued)
+            throws Exception {
+        addCategories("category_ids");
+        shop.change(CATEGORY_TREE, 2);
+        watchRun();
+
+        sql(edit);
+        shop.change(CATEGORY_TREE, 4);
+        shop.change(CATEGORY_TREE, 5);
+        watchRun();
+
+        assertThat(indexed(SEARCH)).isEqualTo(indexed(RULES)).isEqualTo(queued ? List.of(7) : List.of());
+    }
+
+    @Test
+    void parentStaysInStockIfOneOfItsVersionsHasAnAvailableChild() throws Exception {
+        addConfigurableProduct();
+        addSecondVersionOfTheParent();
+        sql("""
+                DELETE FROM m2_catalog_product_super_link;
+                INSERT INTO m2_catalog_product_super_link VALUES (1, 9100), (2, 19100);
+                ALTER TABLE m2_catalog_product_entity_int ADD row_id INT;
+                UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 1""");
+
+        shop.change("inventory", 501);
+        watchRun();
+
+        assertThat(parentIsInStock()).isTrue();
     }
 
     @Test
@@ -272,6 +351,30 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 .isEmpty();
     }
 
+    /** Product 7 is in category 5, below category 4. */
+    private void addCategories(String ruleCondition) throws Exception {
+        sql("""
+                CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
+                INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
+                CREATE TABLE m2_catalog_category_entity_int (entity_id INT, store_id INT, attribute_id INT, value INT);
+                CREATE TABLE m2_eav_attribute (attribute_id INT, attribute_code TEXT);
+                INSERT INTO m2_eav_attribute VALUES (1, 'is_anchor'), (2, 'is_active'), (3, 'include_in_menu');
+                INSERT INTO m2_catalog_category_product VALUES (5, 7);
+                CREATE TABLE m2_catalogrule SELECT 1 AS rule_id, 1 AS is_active, '%s' AS conditions_serialized
+                """.formatted(ruleCondition));
+    }
+
+    /** Adobe Commerce keeps a row for each scheduled version of a product, and links the children to that row. */
+    private void addSecondVersionOfTheParent() throws Exception {
+        sql("""
+                CREATE TABLE m2_sequence_product (sequence_value INT);
+                RENAME TABLE m2_catalog_product_entity TO unversioned;
+                CREATE TABLE m2_catalog_product_entity SELECT *, entity_id + 9000 AS row_id FROM unversioned
+                  UNION ALL SELECT *, 19100 FROM unversioned WHERE entity_id = 100;
+                DELETE FROM m2_catalog_product_relation;
+                INSERT INTO m2_catalog_product_relation VALUES (9100, 1), (19100, 1)""");
+    }
+
     private void addConfigurableProduct() throws Exception {
         sql("""
                 ALTER TABLE m2_catalog_product_entity ADD required_options BOOL DEFAULT 0;
@@ -302,11 +405,15 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 """.formatted(product, START));
     }
 
-    /** Magento's triggers ignore the time of saving. */
     private void save(int product) throws Exception {
+        save(product, 0);
+    }
+
+    /** Magento's triggers ignore the time of saving. */
+    private void save(int product, int seconds) throws Exception {
         sql("DROP TRIGGER m2_trg_catalog_product_entity_after_update");
         sql("UPDATE m2_catalog_product_entity SET updated_at = FROM_UNIXTIME(%d) WHERE entity_id = %d"
-                .formatted(START, product));
+                .formatted(START + seconds, product));
     }
 
     private void sql(String statements) throws Exception {
