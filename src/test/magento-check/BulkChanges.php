@@ -36,6 +36,7 @@ final class BulkChanges
         mt_srand(crc32($this->seed));
         $this->setTimeZone(self::TODAY);
         $this->families->makeAttributesOptional();
+        $this->shop->sql('DELETE FROM {importexport_importdata}');
         $this->shop->sql("DELETE FROM {catalog_product_entity} WHERE sku LIKE 'probe-%'");
         $this->shop->sql("DELETE FROM {url_rewrite} WHERE request_path LIKE '%probe-%' AND entity_type = 'product'");
         if ($this->families->categoryId('Probe leaving')) {
@@ -69,6 +70,9 @@ final class BulkChanges
     public function apply(): void
     {
         $this->arrangeCategories('Probe joining', 'Probe leaving', anchored: false);
+        // Magento 2.4.6 would read the rows of the killed import as source items.
+        $soldOut = self::each('sources', fn (string $family) => $this->families->sourceItems($family, 0));
+        $this->import($soldOut, 'stock_sources');
         touch(TestShop::WORK . '/import.kill');
         $this->import(self::each('killed', fn (string $family) => $this->families->links($family, 0, 1, 2)));
         $changes = [...$this->imports(), ...$this->apiCalls(), fn () => $this->setTimeZone(self::TOMORROW)];
@@ -90,7 +94,6 @@ final class BulkChanges
             $import('unlink', fn (string $family) => $this->families->links($family, mt_rand(1, 2))),
             $import('price', $child(['price' => mt_rand(1, 90)])),
             $import('stock', $child(['qty' => 0, 'is_in_stock' => 0])),
-            $import('sources', fn (string $family) => $this->families->sourceItems($family, 0), 'stock_sources'),
             $import('tiers', $child([
                 'tier_price_website' => explode(',', $this->products('probe')[0]['product_websites'])[0],
                 'tier_price_customer_group' => 'ALL GROUPS',

@@ -132,8 +132,8 @@ final class Catalog
 
     private function setCategory(string $sku, int $category): void
     {
-        // The repositories cache the old assignments.
-        $this->objects->get(CategoryRepositoryInterface::class)->_resetState();
+        // The repositories cache the old assignments. Magento 2.4.6 has no _resetState().
+        (fn () => $this->instances = [])->call($this->objects->get(CategoryRepositoryInterface::class));
         $this->objects->get(ProductRepositoryInterface::class)->cleanCache();
         $this->objects->get(CategoryLinkManagementInterface::class)->assignProductToCategories($sku, [$category]);
     }

@@ -75,6 +75,10 @@ final class Parity
                 $this->shop->setStatus($indexer, 'invalid');
             }
         };
+        // Magento 2.4.6 ignores a suspension, so nothing would be left to resume.
+        if (!$this->shop->canSuspendIndexers()) {
+            return;
+        }
         yield 'resumed indexers' => function (): void {
             $this->shop->setStatus('catalog_product_price', 'valid');
             $this->shop->setStatus('catalogsearch_fulltext', 'valid');

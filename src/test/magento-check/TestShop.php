@@ -126,6 +126,11 @@ final class TestShop
             WHERE indexer_id = '$indexer'");
     }
 
+    public function canSuspendIndexers(): bool
+    {
+        return str_contains(Process::run(PHP_BINARY, 'bin/magento', 'list', '--raw'), 'indexer:set-status');
+    }
+
     /** On the default website, because the others may sell from a stock of their own. */
     public function indexedPrice(int $product): ?int
     {
