@@ -89,15 +89,12 @@ final class ViewDependencies
             (new SavedStock($this->shop, $this))->check($products);
         }
         $stale = $this->staleAfter($queue->id, $products);
-        $tree = $queue->id === Products::CATEGORY_TREE ? new CategoryTree($this->shop->database) : null;
-        $changed = $tree ? $this->products->of($queue->id, $tree->rearranged() ?? $queue->unprocessed()) : $products;
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
-                $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $changed : $stale);
+                $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $products : $stale);
             }
         }
-        $tree?->remember();
         if ($former) {
             $this->shop->database->setFlag(self::FORMER_PRODUCTS, []);
         }

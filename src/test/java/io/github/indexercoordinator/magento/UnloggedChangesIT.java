@@ -17,7 +17,6 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     private static final String RULES = "catalogrule_product";
     private static final String ATTRIBUTES = "catalog_product_attribute";
     private static final String CATEGORIES = "catalog_product_category";
-    private static final String CATEGORY_TREE = "catalog_category_product";
     private static final long START = 1_900_000_000;
 
     @BeforeEach
@@ -186,34 +185,17 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @ParameterizedTest
     @CsvSource({"category_ids, true", "color, false"})
     void productsBelowAMovedCategoryReachSearchAndCategoryRules(String condition, boolean affected) throws Exception {
-        addCategories(condition);
-        shop.change(CATEGORY_TREE, 2);
-        shop.change(CATEGORY_TREE, 4);
+        sql("""
+                CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
+                INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
+                INSERT INTO m2_catalog_category_product VALUES (5, 7);
+                CREATE TABLE m2_catalogrule SELECT 1 AS rule_id, 1 AS is_active, '%s' AS conditions_serialized
+                """.formatted(condition));
+        shop.change("catalog_category_product", 2);
+        shop.change("catalog_category_product", 4);
         watchRun();
         assertThat(indexed(RULES)).isEqualTo(affected ? List.of(7) : List.of());
         assertThat(indexed(SEARCH)).containsExactly(7);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            INSERT INTO m2_catalog_category_entity VALUES (6, '1/2/4/6')                  | false
-            INSERT INTO m2_catalog_category_entity_int VALUES (4, 0, 3, 1)                | false
-            INSERT INTO m2_catalog_category_entity_int VALUES (4, 0, 1, 1)                | true
-            INSERT INTO m2_catalog_category_entity_int VALUES (5, 1, 2, 0)                | true
-            UPDATE m2_catalog_category_entity SET path = '1/2/5' WHERE entity_id = 5      | true
-            """)
-    void categoryEditQueuesItsBranchOnlyIfItChangesWhereProductsAreListed(String edit, boolean queued)
-            throws Exception {
-        addCategories("category_ids");
-        shop.change(CATEGORY_TREE, 2);
-        watchRun();
-
-        sql(edit);
-        shop.change(CATEGORY_TREE, 4);
-        shop.change(CATEGORY_TREE, 5);
-        watchRun();
-
-        assertThat(indexed(SEARCH)).isEqualTo(indexed(RULES)).isEqualTo(queued ? List.of(7) : List.of());
     }
 
     @Test
@@ -349,19 +331,6 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         return !shop.database()
                 .ask("SELECT 1 FROM m2_cataloginventory_stock_status WHERE product_id = 100 AND stock_status")
                 .isEmpty();
-    }
-
-    /** Product 7 is in category 5, below category 4. */
-    private void addCategories(String ruleCondition) throws Exception {
-        sql("""
-                CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
-                INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
-                CREATE TABLE m2_catalog_category_entity_int (entity_id INT, store_id INT, attribute_id INT, value INT);
-                CREATE TABLE m2_eav_attribute (attribute_id INT, attribute_code TEXT);
-                INSERT INTO m2_eav_attribute VALUES (1, 'is_anchor'), (2, 'is_active'), (3, 'include_in_menu');
-                INSERT INTO m2_catalog_category_product VALUES (5, 7);
-                CREATE TABLE m2_catalogrule SELECT 1 AS rule_id, 1 AS is_active, '%s' AS conditions_serialized
-                """.formatted(ruleCondition));
     }
 
     /** Adobe Commerce keeps a row for each scheduled version of a product, and links the children to that row. */
