@@ -48,6 +48,12 @@ final class Salability
         return array_keys($mispriced);
     }
 
+    /** @return list<int> the non-default stocks that a website sells from */
+    public function ownStocks(): array
+    {
+        return Ids::without(array_keys($this->websitesByStock()), [self::DEFAULT_STOCK]);
+    }
+
     /** @return list<int> the stores whose website does not sell from the default stock */
     public function storesWithOwnStock(): array
     {

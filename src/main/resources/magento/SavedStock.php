@@ -8,8 +8,8 @@ use Magento\CatalogRule\Model\ResourceModel\Rule\Collection as Rules;
 use Magento\Framework\App\Config\ScopeConfigInterface;
 
 /**
- * Repairs the damage that saving the stock of a configurable product's child does to the indexes. The saving process
- * writes to them itself, after the trigger has fired.
+ * Repairs the damage that saving the stock of a configurable or bundle product's child does to the indexes. The saving
+ * process writes to them itself, after the trigger has fired.
  */
 final class SavedStock
 {
@@ -17,18 +17,18 @@ final class SavedStock
     private const BATCH = 1000;
 
     private Database $database;
+    private BundleStock $bundles;
 
     public function __construct(private Shop $shop, private ViewDependencies $dependencies)
     {
         $this->database = $shop->database;
+        $this->bundles = new BundleStock($shop, $dependencies);
     }
 
     /** @param list<int> $products whose stock was saved */
     public function check(array $products): void
     {
-        $sql = 'SELECT DISTINCT product_id FROM {catalog_product_super_link} WHERE product_id IN (?)';
-        $hasConfigurables = $this->database->hasTable('catalog_product_super_link');
-        if ($children = $hasConfigurables ? $this->database->ids($sql, $products) : []) {
+        if ($children = Ids::distinct([...$this->variants($products), ...$this->bundles->childrenAmong($products)])) {
             $checked = $this->checked();
             $checked['ids'] = Ids::distinct([...$checked['ids'], ...$children]);
             $this->database->setFlag(self::FLAG, $checked);
@@ -49,8 +49,20 @@ final class SavedStock
     /** @param list<int> $children */
     private function repair(array $children): void
     {
-        $this->dependencies->changed($this->lackingRules($children), [ViewDependencies::RULES]);
-        array_map($this->markParentsAsSoldOut(...), array_chunk($children, self::BATCH));
+        $variants = $this->variants($children);
+        $this->dependencies->changed($this->lackingRules($variants), [ViewDependencies::RULES]);
+        array_map($this->markParentsAsSoldOut(...), array_chunk($variants, self::BATCH));
+        array_map($this->bundles->correct(...), array_chunk($children, self::BATCH));
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> those that are children of a configurable product
+     */
+    private function variants(array $products): array
+    {
+        $sql = 'SELECT DISTINCT product_id FROM {catalog_product_super_link} WHERE product_id IN (?)';
+        return $this->database->hasTable('catalog_product_super_link') ? $this->database->ids($sql, $products) : [];
     }
 
     /** @return array{ids: list<int>, earlier: list<int>} the children saved since and before the last scheduled run */

@@ -25,12 +25,12 @@ final class ViewDependencies
     private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
     private const ATTRIBUTES = 'catalog_product_attribute';
-    /** By source, the dependent that misses some of its changes: those of tier prices, websites, anchors and rules. */
+    /** By source, the dependents that miss some of its changes: those of tier prices, websites, anchors and rules. */
     private const UNSUBSCRIBED = [
-        self::PRICE => self::SEARCH,
-        self::CATEGORIES => self::RULES,
-        Products::CATEGORY_TREE => self::SEARCH,
-        Products::RULE_DEFINITIONS => self::PRICE,
+        self::PRICE => [self::SEARCH],
+        self::CATEGORIES => [self::RULES, self::ATTRIBUTES],
+        Products::CATEGORY_TREE => [self::SEARCH],
+        Products::RULE_DEFINITIONS => [self::PRICE],
     ];
     private const FORMER_PRODUCTS = 'former_rule_products';
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
@@ -39,6 +39,7 @@ final class ViewDependencies
     /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
     private array $sources = [
         self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
+        self::ATTRIBUTES => [self::CATEGORIES],
         self::PRICE => [...self::STOCKS, self::RULES],
         self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
     ];
@@ -101,7 +102,7 @@ final class ViewDependencies
         // A deletion fires only the triggers of the product table, which the price view has.
         if ($queue->id === self::PRICE && $deleted = $this->products->deleted($products)) {
             (new RemovedLinks($this->shop->database))->suspect();
-            $this->changed($deleted, [self::CATEGORIES, self::ATTRIBUTES]);
+            $this->changed($deleted, [self::CATEGORIES]); // The attribute view follows.
         }
     }
 
@@ -127,7 +128,7 @@ final class ViewDependencies
             $sql = "SELECT rule_id FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%category_ids%'";
             return (bool) $this->shop->database->ids($sql);
         }
-        return (self::UNSUBSCRIBED[$source] ?? null) === $dependent;
+        return in_array($dependent, self::UNSUBSCRIBED[$source] ?? [], true);
     }
 
     /**

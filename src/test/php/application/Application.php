@@ -89,6 +89,13 @@ final class Application
             'Collection' => new Stub(addFieldToFilter: [
                 4 => new Stub(setProductsFilter: null, getMatchingProductIds: [1 => [1 => true, 2 => false]]),
             ]),
+            'SelectBuilder' => new Stub(execute: fn ($stock) => new Stub(where: fn ($condition, $ids) => "
+                SELECT parent_product_entity.sku, SUM(quantity) AS quantity, MAX(is_salable) AS is_salable
+                FROM m2_inventory_stock_$stock JOIN m2_catalog_product_entity child USING (sku)
+                JOIN m2_catalog_product_bundle_selection ON product_id = child.entity_id
+                JOIN m2_catalog_product_entity parent_product_entity
+                ON parent_product_entity.entity_id = parent_product_id
+                WHERE " . str_replace('?', implode(',', $ids), $condition) . ' GROUP BY 1')),
             'CacheContext' => $this->cache->context(),
             'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->cleaner(),
             'ChangeLogBatchWalker' => new Walker($this->storage),

@@ -17,8 +17,8 @@ spl_autoload_register(static function (string $class): void {
         require __DIR__ . "/named/$name.php"; // The scripts check the names of these classes.
         return;
     }
-    if ($name === 'IdsContext' && Storage::setting('walker') === '') {
-        return; // The walker is that of Magento 2.4.6.
+    if (in_array($name, ['IdsContext', 'OptionsStatusSelectBuilder']) && Storage::setting('walker') === '') {
+        return; // Magento 2.4.6, which has the old walker, lacks these.
     }
     class_alias(match ($name) {
         'ChangeLogBatchWalker' => Walker::class,

@@ -198,6 +198,41 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(SEARCH)).containsExactly(7);
     }
 
+    /** Of the two views, only that of categories has a trigger on a product's websites. */
+    @Test
+    void changeOfWebsitesReachesTheAttributeIndexOnce() throws Exception {
+        shop.change(CATEGORIES, 1);
+        shop.change(CATEGORIES, 2);
+        shop.change(ATTRIBUTES, 2);
+        watchRun();
+        assertThat(indexed(ATTRIBUTES)).containsExactlyInAnyOrder(1, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "standard, false"})
+    void bundleGetsTheStockOfAllItsChildrenBeforeMagento247(String walker, boolean corrected) throws Exception {
+        String salable = "SELECT sku FROM m2_inventory_stock_2 WHERE sku = 'sku-100' AND is_salable AND quantity = 5";
+        String fromFirstChild =
+                "UPDATE m2_inventory_stock_2 SET quantity = 0, is_salable = 0 WHERE sku IN ('sku-1', 'sku-100')";
+        shop.set("walker", walker);
+        shop.set("module", "Magento_InventoryBundleProductIndexer");
+        sql("""
+                CREATE TABLE m2_catalog_product_bundle_selection (parent_product_id INT, product_id INT);
+                INSERT INTO m2_catalog_product_bundle_selection VALUES (100, 1), (100, 2);
+                CREATE TABLE m2_catalogrule (is_active BOOL);
+                ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5""");
+
+        sql(fromFirstChild);
+        shop.change("inventory", 501);
+        watchRun();
+        assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
+
+        sql(fromFirstChild);
+        assertThat(pricedAt(60)).as("the saving process wrote last").isEqualTo(corrected ? List.of(100) : List.of());
+        assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
+        assertThat(pricedAt(120)).isEmpty();
+    }
+
     @Test
     void parentStaysInStockIfOneOfItsVersionsHasAnAvailableChild() throws Exception {
         addConfigurableProduct();

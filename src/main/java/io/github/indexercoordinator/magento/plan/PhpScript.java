@@ -21,7 +21,7 @@ public enum PhpScript {
             "ExtensionJobs ShopReport PredictedTags WalkerTables PurgeJournal SelectedViews CompleteBatches VersionSet"
                     + " ChangelogTable ViewRecord ViewQueue ViewDependencies RebuildCheckpoint CompletedRebuilds"
                     + " Ids Products Salability ChangelogWalk SearchWrites SearchDocuments BacklogLimits LockWaits"
-                    + " RejectedProducts Imports RemovedLinks DatedPrices SavedStock UnloggedChanges"
+                    + " RejectedProducts Imports RemovedLinks DatedPrices BundleStock SavedStock UnloggedChanges"
                     + " ViewUpdater ViewsRun"),
     BEFORE_REINDEX("before-reindex.php", "VersionSet ChangelogTable RebuildCheckpoint"),
     REINDEX_INVALID(

@@ -1,0 +1,64 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron;
+
+use Magento\Framework\Module\Manager as Modules;
+use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsContext;
+use Magento\InventoryBundleProductIndexer\Indexer\OptionsStatusSelectBuilder;
+use Magento\InventoryBundleProductIndexer\Indexer\SelectBuilder;
+
+/**
+ * Before 2.4.7, Magento derives a bundle's row in a non-default stock from only the children that it is updating, so
+ * one sold-out child hides the bundle. Queuing its other children instead would damage their other bundles.
+ */
+final class BundleStock
+{
+    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
+    {
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> those that are in a bundle, if this shop has the fault
+     */
+    public function childrenAmong(array $products): array
+    {
+        $sql = 'SELECT DISTINCT product_id FROM {catalog_product_bundle_selection} WHERE product_id IN (?)';
+        return $this->isFaulty() ? $this->shop->database->ids($sql, $products) : [];
+    }
+
+    /**
+     * Writes the rows that Magento's query for a rebuild yields.
+     *
+     * @param list<int> $children
+     */
+    public function correct(array $children): void
+    {
+        if (!$this->isFaulty()) {
+            return;
+        }
+        $database = $this->shop->database;
+        $family = (new Products($database))->withParents($children);
+        foreach ((new Salability($this->shop))->ownStocks() as $stock) {
+            $rebuilt = $this->shop->objects->get(SelectBuilder::class)->execute($stock)
+                ->where('parent_product_entity.entity_id IN (?)', $family);
+            $rows = "{inventory_stock_$stock} s JOIN ($rebuilt) rebuilt ON rebuilt.sku = s.sku"
+                . ' AND (rebuilt.quantity <> s.quantity OR rebuilt.is_salable <> s.is_salable)';
+            $wrong = $database->ids("SELECT entity_id FROM $rows JOIN {catalog_product_entity} e ON e.sku = s.sku");
+            if ($wrong) {
+                // Queued first, in case the run is killed.
+                $this->dependencies->changed($wrong, [ViewDependencies::PRICE]);
+                $database->execute("UPDATE $rows SET s.quantity = rebuilt.quantity, s.is_salable = rebuilt.is_salable");
+            }
+        }
+    }
+
+    private function isFaulty(): bool
+    {
+        // The second class is the fix, which a patch can bring to an older version.
+        return !class_exists(IdsContext::class) && !class_exists(OptionsStatusSelectBuilder::class)
+            && $this->shop->objects->get(Modules::class)->isEnabled('Magento_InventoryBundleProductIndexer');
+    }
+}
