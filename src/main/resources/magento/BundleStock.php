@@ -42,17 +42,28 @@ final class BundleStock
         $database = $this->shop->database;
         $family = (new Products($database))->withParents($children);
         foreach ((new Salability($this->shop))->ownStocks() as $stock) {
-            $rebuilt = $this->shop->objects->get(SelectBuilder::class)->execute($stock)
-                ->where('parent_product_entity.entity_id IN (?)', $family);
-            $rows = "{inventory_stock_$stock} s JOIN ($rebuilt) rebuilt ON rebuilt.sku = s.sku"
-                . ' AND (rebuilt.quantity <> s.quantity OR rebuilt.is_salable <> s.is_salable)';
-            $wrong = $database->ids("SELECT entity_id FROM $rows JOIN {catalog_product_entity} e ON e.sku = s.sku");
-            if ($wrong) {
-                // Queued first, in case the run is killed.
-                $this->dependencies->changed($wrong, [ViewDependencies::PRICE]);
-                $database->execute("UPDATE $rows SET s.quantity = rebuilt.quantity, s.is_salable = rebuilt.is_salable");
+            $sql = "SELECT entity_id, rebuilt.is_salable <> s.is_salable AS flips FROM {$this->join($stock, $family)}
+                JOIN {catalog_product_entity} e ON e.sku = s.sku
+                WHERE rebuilt.quantity <> s.quantity OR rebuilt.is_salable <> s.is_salable";
+            if ($wrong = array_column($database->rows($sql, []), 'flips', 'entity_id')) {
+                // Queued first, in case the run is killed. No other index reads the quantity.
+                $this->dependencies->changed(array_keys(array_filter($wrong)), [ViewDependencies::PRICE]);
+                // The statement locks the rows that it reads, so it leaves out the other bundles.
+                $database->execute("UPDATE {$this->join($stock, array_keys($wrong))}
+                    SET s.quantity = rebuilt.quantity, s.is_salable = rebuilt.is_salable");
             }
         }
+    }
+
+    /**
+     * @param list<int> $bundles
+     * @return string an SQL join of their stored rows (s) and their correct rows (rebuilt)
+     */
+    private function join(int $stock, array $bundles): string
+    {
+        $rebuilt = $this->shop->objects->get(SelectBuilder::class)->execute($stock)
+            ->where('parent_product_entity.entity_id IN (?)', $bundles);
+        return "{inventory_stock_$stock} s JOIN ($rebuilt) rebuilt ON rebuilt.sku = s.sku";
     }
 
     private function isFaulty(): bool

@@ -102,7 +102,8 @@ final class ViewDependencies
         // A deletion fires only the triggers of the product table, which the price view has.
         if ($queue->id === self::PRICE && $deleted = $this->products->deleted($products)) {
             (new RemovedLinks($this->shop->database))->suspect();
-            $this->changed($deleted, [self::CATEGORIES]); // The attribute view follows.
+            // The attribute view follows that of categories, unless that one is updated on save.
+            $this->changed($deleted, [isset($this->queues[self::CATEGORIES]) ? self::CATEGORIES : self::ATTRIBUTES]);
         }
     }
 

@@ -161,6 +161,17 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
+    void deletedProductLeavesTheAttributeIndexIfCategoriesAreUpdatedOnSave() throws Exception {
+        sql("""
+                UPDATE m2_mview_state SET mode = 'disabled' WHERE view_id = 'catalog_product_category';
+                DELETE FROM m2_catalog_product_entity WHERE entity_id = 7""");
+        shop.change(PRICE, 7);
+        watchRun();
+        watchRun();
+        assertThat(indexed(ATTRIBUTES)).containsExactly(7);
+    }
+
+    @Test
     void pricesThatDifferOnTheNewDayOfOneStoreReachSearch() throws Exception {
         shop.set("day-2", "2030-01-02");
         shop.change(PRICE, 9);
@@ -230,7 +241,10 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql(fromFirstChild);
         assertThat(pricedAt(60)).as("the saving process wrote last").isEqualTo(corrected ? List.of(100) : List.of());
         assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
-        assertThat(pricedAt(120)).isEmpty();
+
+        sql("UPDATE m2_inventory_stock_2 SET quantity = 1 WHERE sku = 'sku-100'");
+        assertThat(pricedAt(120)).as("only the quantity was wrong").isEmpty();
+        assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
     }
 
     @Test
