@@ -111,6 +111,10 @@ final class OpenApiIT {
                 eventually("the deployment waits", () -> deployment.err().contains("waiting for queued"));
                 assertThat(node.trigger("succeeded", "held-back").getString("reason"))
                         .isEqualTo("deployment");
+                // A busy node returns its previous report.
+                eventually(
+                        "the status has the blocker",
+                        () -> jobStatus(node, "succeeded").getString("blockedBy") != null);
                 assertThat(jobStatus(node, "succeeded").getString("blockedBy")).startsWith("exec --all on web1");
                 assertThat(jobStatus(node, "queued").getMap()).containsEntry("blockedBy", null);
                 checkRoutes(node);
