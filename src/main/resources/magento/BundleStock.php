@@ -26,7 +26,7 @@ final class BundleStock
     public function childrenAmong(array $products): array
     {
         $sql = 'SELECT DISTINCT product_id FROM {catalog_product_bundle_selection} WHERE product_id IN (?)';
-        return $this->isFaulty() ? $this->shop->database->ids($sql, $products) : [];
+        return $this->faultyStocks() ? $this->shop->database->ids($sql, $products) : [];
     }
 
     /**
@@ -36,12 +36,9 @@ final class BundleStock
      */
     public function correct(array $children): void
     {
-        if (!$this->isFaulty()) {
-            return;
-        }
         $database = $this->shop->database;
-        $family = (new Products($database))->withParents($children);
-        foreach ((new Salability($this->shop))->ownStocks() as $stock) {
+        foreach ($this->faultyStocks() as $stock) {
+            $family = (new Products($database))->withParents($children);
             $sql = "SELECT entity_id, rebuilt.is_salable <> s.is_salable AS flips FROM {$this->join($stock, $family)}
                 JOIN {catalog_product_entity} e ON e.sku = s.sku
                 WHERE rebuilt.quantity <> s.quantity OR rebuilt.is_salable <> s.is_salable";
@@ -66,10 +63,12 @@ final class BundleStock
         return "{inventory_stock_$stock} s JOIN ($rebuilt) rebuilt ON rebuilt.sku = s.sku";
     }
 
-    private function isFaulty(): bool
+    /** @return list<int> */
+    private function faultyStocks(): array
     {
         // The second class is the fix, which a patch can bring to an older version.
-        return !class_exists(IdsContext::class) && !class_exists(OptionsStatusSelectBuilder::class)
+        $isFaulty = !class_exists(IdsContext::class) && !class_exists(OptionsStatusSelectBuilder::class)
             && $this->shop->objects->get(Modules::class)->isEnabled('Magento_InventoryBundleProductIndexer');
+        return $isFaulty ? (new Salability($this->shop))->ownStocks() : [];
     }
 }

@@ -28,12 +28,17 @@ final class SavedStock
     /** @param list<int> $products whose stock was saved */
     public function check(array $products): void
     {
-        if ($children = Ids::distinct([...$this->variants($products), ...$this->bundles->childrenAmong($products)])) {
-            $checked = $this->checked();
-            $checked['ids'] = Ids::distinct([...$checked['ids'], ...$children]);
-            $this->database->setFlag(self::FLAG, $checked);
-            $this->repair($children);
-        }
+        $this->track(Ids::distinct([...$this->variants($products), ...$this->bundles->childrenAmong($products)]));
+    }
+
+    /**
+     * Editing a product saves its stock too. Unchanged stock fires no trigger, but Magento still indexes its bundles.
+     *
+     * @param list<int> $products
+     */
+    public function checkEdited(array $products): void
+    {
+        $this->track($this->bundles->childrenAmong($products));
     }
 
     /** The saving process may not have finished. Two scheduled runs repeat a check, which spans at least a minute. */
@@ -43,6 +48,17 @@ final class SavedStock
         if ($children = Ids::distinct([...$recent, ...$earlier])) {
             $this->repair($children);
             $this->database->setFlag(self::FLAG, $recent ? ['earlier' => $recent] : []);
+        }
+    }
+
+    /** @param list<int> $children */
+    private function track(array $children): void
+    {
+        if ($children) {
+            $checked = $this->checked();
+            $checked['ids'] = Ids::distinct([...$checked['ids'], ...$children]);
+            $this->database->setFlag(self::FLAG, $checked);
+            $this->repair($children);
         }
     }
 

@@ -88,6 +88,8 @@ final class ViewDependencies
         $products = Ids::distinct([...$former, ...$this->products->of($queue->id, $entities)]);
         if ($queue->id === Products::INVENTORY) {
             (new SavedStock($this->shop, $this))->check($products);
+        } elseif ($queue->id === self::SEARCH) {
+            (new SavedStock($this->shop, $this))->checkEdited($products);
         }
         $stale = $this->staleAfter($queue->id, $products);
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {

@@ -220,8 +220,15 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', true", "standard, false"})
-    void bundleGetsTheStockOfAllItsChildrenBeforeMagento247(String walker, boolean corrected) throws Exception {
+    @CsvSource({
+        "'', inventory, 501, true",
+        "standard, inventory, 501, false",
+        // Editing a child saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
+        "'', catalogsearch_fulltext, 1, true",
+        "standard, catalogsearch_fulltext, 1, false"
+    })
+    void bundleGetsTheStockOfAllItsChildrenBeforeMagento247(String walker, String view, int entity, boolean corrected)
+            throws Exception {
         String salable = "SELECT sku FROM m2_inventory_stock_2 WHERE sku = 'sku-100' AND is_salable AND quantity = 5";
         String fromFirstChild =
                 "UPDATE m2_inventory_stock_2 SET quantity = 0, is_salable = 0 WHERE sku IN ('sku-1', 'sku-100')";
@@ -234,7 +241,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5""");
 
         sql(fromFirstChild);
-        shop.change("inventory", 501);
+        shop.change(view, entity);
         watchRun();
         assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
 
