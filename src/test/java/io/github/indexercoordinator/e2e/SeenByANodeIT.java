@@ -50,6 +50,10 @@ final class SeenByANodeIT {
         node.request("stock");
         redis.kill();
         node.events().first("store-down", null);
+        // A busy node returns its previous report.
+        eventually(
+                "the report has the outage",
+                () -> node.http("GET", "/api/status").body().contains("\"source\":\"node\""));
 
         String text = unwrapped(status(node, ""));
         assertThat(text)
@@ -78,6 +82,7 @@ final class SeenByANodeIT {
         alone.awaitReady();
         try {
             alone.request("price");
+            eventually("the report has the run", () -> status(alone, "").contains("started on web1"));
             String text = status(alone, "");
             assertTrue(text.matches("(?s).*\nprice +running +started on web1 .*\nstock +idle .*"), text);
             String moment = type(alone, "contention price --at " + Instant.now());

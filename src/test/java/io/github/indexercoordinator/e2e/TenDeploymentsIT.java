@@ -52,6 +52,7 @@ final class TenDeploymentsIT extends InstalledFleetSite {
         Files.createFile(fleet.file("broken.fail"));
         fleet.run("broken", "first");
         fleet.awaitNotifications(1, "opened failing broken");
+        pollSlowly("web1 reports the failure too", () -> fleet.problems().contains("failing broken"));
 
         List<String> expectedRuns = new ArrayList<>(List.of("broken"));
         for (int round = 0; round < ENDINGS.size(); round++) {
