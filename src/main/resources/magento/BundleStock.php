@@ -15,18 +15,25 @@ use Magento\InventoryBundleProductIndexer\Indexer\SelectBuilder;
  */
 final class BundleStock
 {
+    private RepeatedRepair $repairs;
+
     public function __construct(private Shop $shop, private ViewDependencies $dependencies)
     {
+        $this->repairs = new RepeatedRepair($shop->database, 'bundle_children', $this->correct(...));
     }
 
-    /**
-     * @param list<int> $products
-     * @return list<int> those that are in a bundle, if this shop has the fault
-     */
-    public function childrenAmong(array $products): array
+    /** @param list<int> $products whose stock may have been saved */
+    public function check(array $products): void
     {
-        $sql = 'SELECT DISTINCT product_id FROM {catalog_product_bundle_selection} WHERE product_id IN (?)';
-        return $this->faultyStocks() ? $this->shop->database->ids($sql, $products) : [];
+        if ($this->faultyStocks()) {
+            $sql = 'SELECT DISTINCT product_id FROM {catalog_product_bundle_selection} WHERE product_id IN (?)';
+            $this->repairs->start($this->shop->database->ids($sql, $products));
+        }
+    }
+
+    public function checkAgain(): void
+    {
+        $this->repairs->repeat();
     }
 
     /**
@@ -34,7 +41,7 @@ final class BundleStock
      *
      * @param list<int> $children
      */
-    public function correct(array $children): void
+    private function correct(array $children): void
     {
         $database = $this->shop->database;
         foreach ($this->faultyStocks() as $stock) {

@@ -8,84 +8,39 @@ use Magento\CatalogRule\Model\ResourceModel\Rule\Collection as Rules;
 use Magento\Framework\App\Config\ScopeConfigInterface;
 
 /**
- * Repairs the damage that saving the stock of a configurable or bundle product's child does to the indexes. The saving
- * process writes to them itself, after the trigger has fired.
+ * Repairs the damage that saving the stock of a configurable product's child does to the indexes. The saving process
+ * writes to them itself, after the trigger has fired.
  */
 final class SavedStock
 {
-    private const FLAG = 'restocked';
-    private const BATCH = 1000;
-
     private Database $database;
-    private BundleStock $bundles;
+    private RepeatedRepair $repairs;
 
     public function __construct(private Shop $shop, private ViewDependencies $dependencies)
     {
         $this->database = $shop->database;
-        $this->bundles = new BundleStock($shop, $dependencies);
+        $this->repairs = new RepeatedRepair($shop->database, 'restocked', $this->repair(...));
     }
 
     /** @param list<int> $products whose stock was saved */
     public function check(array $products): void
     {
-        $this->track(Ids::distinct([...$this->variants($products), ...$this->bundles->childrenAmong($products)]));
+        if ($this->database->hasTable('catalog_product_super_link')) {
+            $sql = 'SELECT DISTINCT product_id FROM {catalog_product_super_link} WHERE product_id IN (?)';
+            $this->repairs->start($this->database->ids($sql, $products));
+        }
     }
 
-    /**
-     * Editing a product saves its stock too. Unchanged stock fires no trigger, but Magento still indexes its bundles.
-     *
-     * @param list<int> $products
-     */
-    public function checkEdited(array $products): void
-    {
-        $this->track($this->bundles->childrenAmong($products));
-    }
-
-    /** The saving process may not have finished. Two scheduled runs repeat a check, which spans at least a minute. */
     public function checkAgain(): void
     {
-        ['ids' => $recent, 'earlier' => $earlier] = $this->checked();
-        if ($children = Ids::distinct([...$recent, ...$earlier])) {
-            $this->repair($children);
-            $this->database->setFlag(self::FLAG, $recent ? ['earlier' => $recent] : []);
-        }
-    }
-
-    /** @param list<int> $children */
-    private function track(array $children): void
-    {
-        if ($children) {
-            $checked = $this->checked();
-            $checked['ids'] = Ids::distinct([...$checked['ids'], ...$children]);
-            $this->database->setFlag(self::FLAG, $checked);
-            $this->repair($children);
-        }
+        $this->repairs->repeat();
     }
 
     /** @param list<int> $children */
     private function repair(array $children): void
     {
-        $variants = $this->variants($children);
-        $this->dependencies->changed($this->lackingRules($variants), [ViewDependencies::RULES]);
-        array_map($this->markParentsAsSoldOut(...), array_chunk($variants, self::BATCH));
-        array_map($this->bundles->correct(...), array_chunk($children, self::BATCH));
-    }
-
-    /**
-     * @param list<int> $products
-     * @return list<int> those that are children of a configurable product
-     */
-    private function variants(array $products): array
-    {
-        $sql = 'SELECT DISTINCT product_id FROM {catalog_product_super_link} WHERE product_id IN (?)';
-        return $this->database->hasTable('catalog_product_super_link') ? $this->database->ids($sql, $products) : [];
-    }
-
-    /** @return array{ids: list<int>, earlier: list<int>} the children saved since and before the last scheduled run */
-    private function checked(): array
-    {
-        $flag = $this->database->flag(self::FLAG);
-        return ['ids' => $flag['ids'] ?? [], 'earlier' => $flag['earlier'] ?? []];
+        $this->dependencies->changed($this->lackingRules($children), [ViewDependencies::RULES]);
+        $this->markParentsAsSoldOut($children);
     }
 
     /**
@@ -96,19 +51,19 @@ final class SavedStock
      */
     private function lackingRules(array $children): array
     {
+        if (!$this->database->ids('SELECT 1 FROM {catalogrule} WHERE is_active LIMIT 1')) {
+            return [];
+        }
         $lacking = [];
-        $hasRules = (bool) $this->database->ids('SELECT 1 FROM {catalogrule} WHERE is_active LIMIT 1');
-        foreach ($hasRules ? array_chunk($children, self::BATCH) : [] as $batch) {
-            // Loaded for each batch, because a rule remembers its matches.
-            foreach ($this->shop->objects->create(Rules::class)->addFieldToFilter('is_active', 1) as $id => $rule) {
-                $rule->setProductsFilter($batch);
-                $sql = 'SELECT product_id, COUNT(DISTINCT website_id) AS websites FROM {catalogrule_product}'
-                    . " WHERE rule_id = $id AND product_id IN (?) GROUP BY 1";
-                $indexed = array_column($this->database->rows($sql, $batch), 'websites', 'product_id');
-                foreach (array_intersect_key($rule->getMatchingProductIds(), array_flip($batch)) as $child => $sites) {
-                    if (count(array_filter($sites)) > ($indexed[$child] ?? 0)) {
-                        $lacking[] = $child;
-                    }
+        // Loaded for each batch, because a rule remembers its matches.
+        foreach ($this->shop->objects->create(Rules::class)->addFieldToFilter('is_active', 1) as $id => $rule) {
+            $rule->setProductsFilter($children);
+            $sql = 'SELECT product_id, COUNT(DISTINCT website_id) AS websites FROM {catalogrule_product}'
+                . " WHERE rule_id = $id AND product_id IN (?) GROUP BY 1";
+            $indexed = array_column($this->database->rows($sql, $children), 'websites', 'product_id');
+            foreach (array_intersect_key($rule->getMatchingProductIds(), array_flip($children)) as $child => $sites) {
+                if (count(array_filter($sites)) > ($indexed[$child] ?? 0)) {
+                    $lacking[] = $child;
                 }
             }
         }

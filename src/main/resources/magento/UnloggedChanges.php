@@ -26,6 +26,7 @@ final class UnloggedChanges
             'imports' => fn () => (new Imports($this->shop->database, $now))->find($this->imported(...)),
             'product links' => fn () => $this->links->find($now, $this->relinked(...)),
             'saved stock' => fn () => (new SavedStock($this->shop, $this->dependencies))->checkAgain(),
+            'bundle stock' => fn () => (new BundleStock($this->shop, $this->dependencies))->checkAgain(),
             'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
         ];
         $succeeded = true;

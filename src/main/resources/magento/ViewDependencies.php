@@ -88,8 +88,10 @@ final class ViewDependencies
         $products = Ids::distinct([...$former, ...$this->products->of($queue->id, $entities)]);
         if ($queue->id === Products::INVENTORY) {
             (new SavedStock($this->shop, $this))->check($products);
-        } elseif ($queue->id === self::SEARCH) {
-            (new SavedStock($this->shop, $this))->checkEdited($products);
+        }
+        // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
+        if ($queue->id === Products::INVENTORY || $queue->id === self::SEARCH) {
+            (new BundleStock($this->shop, $this))->check($products);
         }
         $stale = $this->staleAfter($queue->id, $products);
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {

@@ -291,6 +291,26 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(RULES)).as("removed before the update").containsExactly(1);
     }
 
+    /** On 2.4.6, a rule can match without ever getting a row. Its view leads back to search, which would be endless. */
+    @Test
+    void bundleChildInSearchIsNotQueuedForRules() throws Exception {
+        addConfigurableProduct();
+        shop.set("walker", "");
+        shop.set("module", "Magento_InventoryBundleProductIndexer");
+        sql("""
+                CREATE TABLE m2_catalog_product_bundle_selection SELECT 100 AS parent_product_id, 1 AS product_id;
+                ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5;
+                INSERT INTO m2_catalogrule VALUES (1);
+                CREATE TABLE m2_catalogrule_product (rule_id INT, product_id INT, website_id INT)""");
+
+        shop.change(SEARCH, 1);
+        watchRun();
+        scheduledRun();
+
+        assertThat(indexed(SEARCH)).contains(1);
+        assertThat(indexed(RULES)).isEmpty();
+    }
+
     @Test
     void parentThatSavingAChildMarksAsInStockIsCorrected() throws Exception {
         String markParent = "UPDATE m2_cataloginventory_stock_status SET stock_status = 1 WHERE product_id = 100";

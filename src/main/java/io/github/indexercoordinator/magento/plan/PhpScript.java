@@ -21,8 +21,8 @@ public enum PhpScript {
             "ExtensionJobs ShopReport PredictedTags WalkerTables PurgeJournal SelectedViews CompleteBatches VersionSet"
                     + " ChangelogTable ViewRecord ViewQueue ViewDependencies RebuildCheckpoint CompletedRebuilds"
                     + " Ids Products Salability ChangelogWalk SearchWrites SearchDocuments BacklogLimits LockWaits"
-                    + " RejectedProducts Imports RemovedLinks DatedPrices BundleStock SavedStock UnloggedChanges"
-                    + " ViewUpdater ViewsRun"),
+                    + " RejectedProducts Imports RemovedLinks DatedPrices RepeatedRepair BundleStock SavedStock"
+                    + " UnloggedChanges ViewUpdater ViewsRun"),
     BEFORE_REINDEX("before-reindex.php", "VersionSet ChangelogTable RebuildCheckpoint"),
     REINDEX_INVALID(
             "reindex-invalid.php",
