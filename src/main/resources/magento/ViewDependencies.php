@@ -90,7 +90,7 @@ final class ViewDependencies
             (new SavedStock($this->shop, $this))->check($products);
         }
         // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
-        if ($queue->id === Products::INVENTORY || $queue->id === self::SEARCH) {
+        if (in_array($queue->id, [...self::STOCKS, self::SEARCH], true)) {
             (new BundleStock($this->shop, $this))->check($products);
         }
         $stale = $this->staleAfter($queue->id, $products);

@@ -225,6 +225,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         "standard, inventory, 501, false",
         // Editing a child saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
         "'', catalogsearch_fulltext, 1, true",
+        "'', cataloginventory_stock, 2, true",
         "standard, catalogsearch_fulltext, 1, false"
     })
     void bundleGetsTheStockOfAllItsChildrenBeforeMagento247(String walker, String view, int entity, boolean corrected)
@@ -237,6 +238,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("""
                 CREATE TABLE m2_catalog_product_bundle_selection (parent_product_id INT, product_id INT);
                 INSERT INTO m2_catalog_product_bundle_selection VALUES (100, 1), (100, 2);
+                INSERT INTO m2_catalog_product_relation VALUES (100, 2);
                 CREATE TABLE m2_catalogrule (is_active BOOL);
                 ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5""");
 
