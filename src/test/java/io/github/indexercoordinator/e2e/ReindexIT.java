@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -221,6 +222,34 @@ final class ReindexIT {
         }
         shop.set("release", "now");
         awaitState(GRID, "valid");
+    }
+
+    /** A node that finds the index invalid can start the rebuild before the command does. */
+    @Test
+    void cancelEndsTheCommandIfAnotherTriggerStartedTheRebuild() throws Exception {
+        String held = "hold rebuild-" + GRID;
+        shop.set("fault-rebuild-" + GRID, "hold");
+        shop.setStatus(GRID, "invalid");
+        Node node = startNode();
+        eventually("the earlier run rebuilds", () -> shop.trace().contains(held));
+
+        try (CoordinatorProcess reindex = start("reindex " + GRID)) {
+            eventually("it waits", () -> reindex.out().contains("waiting for the run"));
+            reindex.signal("STOP");
+            try {
+                run(0, "cancel " + GRID);
+                node.events().first("released", GRID);
+                run(0, "reindex --no-wait " + GRID);
+                eventually("the next run rebuilds", () -> Collections.frequency(shop.trace(), held) == 2);
+            } finally {
+                reindex.signal("CONT");
+            }
+            eventually("it follows that run", () -> reindex.out().contains(GRID + ": started"));
+            run(0, "cancel " + GRID);
+
+            assertThat(reindex.exitCode()).isEqualTo(76);
+            assertThat(reindex.err()).contains(GRID + ": cancelled by", "stay invalid");
+        }
     }
 
     @Test

@@ -47,6 +47,9 @@ public final class ReindexSession {
     /** By lock, the owner token of a run or {@code exec} that began before the invalidation. */
     private final Map<String, String> earlierRuns = new LinkedHashMap<>();
 
+    /** By job, the trigger id of the latest run that this call has waited for, but did not start. */
+    private final Map<String, String> followedTriggers = new HashMap<>();
+
     private final Map<String, Integer> completedRuns = new HashMap<>();
     private boolean unreadable;
     private boolean disabled;
@@ -134,6 +137,12 @@ public final class ReindexSession {
         List<String> jobs = new ArrayList<>();
         for (IndexerSettings job : scope.jobsFor(notValid(states))) {
             List<LockStatus> locks = readLocks(job.lockNames());
+            Optional<String> cancelledBy =
+                    Optional.ofNullable(followedTriggers.get(job.id())).flatMap(locks.get(0)::cancelledBy);
+            if (cancelledBy.isPresent()) {
+                return fail(ExitCode.LOCK_LOST, job.id() + ": cancelled by " + cancelledBy.get());
+            }
+            locks.get(0).currentRun().ifPresent(run -> followedTriggers.put(job.id(), run.triggerId()));
             if (locks.stream().anyMatch(lock -> lock.holder().isPresent())) {
                 continue;
             }
