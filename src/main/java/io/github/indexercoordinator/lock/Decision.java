@@ -268,7 +268,7 @@ public final class Decision {
         boolean queued = ledger.wantedFence() > last.fence() || last.info().kind() != RunKind.JOB || retracted;
         Ledger.Request by = unsettled.orElseGet(
                 () -> queued ? ledger.nextTrigger() : last.info().request());
-        RunInfo info = unfinished(ledger) && !ours && !retracted
+        RunInfo info = (unfinished(ledger) || showsRetractedRepeat(ledger)) && !ours && !retracted
                 ? last.info().repeatedBy(terms.node(), by, last, clockMicros)
                 : RunInfo.started(
                         terms.node(), by, ledger.hasPendingRun() ? Reason.QUEUED : Reason.TRIGGER, clockMicros);
@@ -282,6 +282,14 @@ public final class Decision {
     private static boolean showsSettledRun(Ledger ledger) {
         RunOutcome outcome = ledger.last().info().outcome();
         return outcome.isRecorded() && (!outcome.isCutShort() || AtMostOnce.lastFailureWasAbandoned(ledger));
+    }
+
+    /** If the store never applied the retracted grant, its fencing token is above the one that is still wanted. */
+    private static boolean showsRetractedRepeat(Ledger ledger) {
+        RunInfo last = ledger.last().info();
+        return ledger.hasPendingRun()
+                && last.neverStarted()
+                && !last.previousRun().isEmpty();
     }
 
     /** Whether the last run is a job run that has not completed. An {@code exec} is never repeated. */

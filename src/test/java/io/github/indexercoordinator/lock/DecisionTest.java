@@ -99,6 +99,22 @@ final class DecisionTest {
         assertEquals(2, answer.ledger().last().info().attempt());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void runAfterARetractedTakeoverIsStillARepeat(boolean grantWasStored) {
+        Ledger interrupted = begun(9);
+        Ledger granted = decide(interrupted, false, false, QUEUE).ledger();
+        Ledger retracted = (grantWasStored ? granted : interrupted)
+                .ended(granted.last().retracted(interrupted.last(), NOW / 1000), false);
+
+        Answer next = Decision.decide(
+                retracted, List.of(), new LockObservation(false, false, NOW + SECOND, ASKED), QUEUE, "next");
+
+        assertThat(next.kind()).isEqualTo(Kind.GRANTED);
+        assertThat(next.ledger().last().info().reason()).isEqualTo(RunInfo.Reason.HANDOFF);
+        assertThat(next.ledger().last().info().attempt()).isEqualTo(2);
+    }
+
     @Test
     void whoQueuesWaitsForARunThatBeginsLaterAndWhoSkipsIsContent() {
         assertEquals(Kind.WAITS, decide(begun(9), true, false, QUEUE, ask("t")).kind());
