@@ -44,8 +44,8 @@ final class BundleStock
     private function correct(array $children): void
     {
         $database = $this->shop->database;
+        $family = (new Products($database))->withParents($children);
         foreach ($this->faultyStocks() as $stock) {
-            $family = (new Products($database))->withParents($children);
             $sql = "SELECT entity_id, rebuilt.is_salable <> s.is_salable AS flips FROM {$this->join($stock, $family)}
                 JOIN {catalog_product_entity} e ON e.sku = s.sku
                 WHERE rebuilt.quantity <> s.quantity OR rebuilt.is_salable <> s.is_salable";

@@ -239,7 +239,6 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_product_bundle_selection (parent_product_id INT, product_id INT);
                 INSERT INTO m2_catalog_product_bundle_selection VALUES (100, 1), (100, 2);
                 INSERT INTO m2_catalog_product_relation VALUES (100, 2);
-                CREATE TABLE m2_catalogrule (is_active BOOL);
                 ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5""");
 
         sql(fromFirstChild);
