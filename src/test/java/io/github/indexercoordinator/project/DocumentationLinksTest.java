@@ -24,6 +24,17 @@ final class DocumentationLinksTest {
     }
 
     @Test
+    void manualLinksOnlyToFilesThatThePackagesContain() throws IOException {
+        for (MarkdownPage page : MarkdownPage.manual()) {
+            assertThat(page.relativeLinks())
+                    .filteredOn(link -> !link.startsWith("#"))
+                    .map(link -> page.file().resolveSibling(link).normalize().toString())
+                    .as("links in %s", page.file())
+                    .allMatch(target -> target.matches("(docs|conf)/.*|(README|CHANGELOG|CONTRIBUTING)\\.md.*"));
+        }
+    }
+
+    @Test
     void contentsLinkToEveryPage() throws IOException {
         assertThat(MarkdownPage.manual())
                 .map(MarkdownPage::file)
