@@ -287,9 +287,13 @@ public final class Decision {
     /** If the store never applied the retracted grant, its fencing token is above the one that is still wanted. */
     private static boolean showsRetractedRepeat(Ledger ledger) {
         RunInfo last = ledger.last().info();
-        return ledger.hasPendingRun()
-                && last.neverStarted()
-                && !last.previousRun().isEmpty();
+        boolean wasRepeat = last.neverStarted()
+                ? !last.previousRun().isEmpty()
+                : last.outcome().isCutShort();
+        return wasRepeat
+                && last.kind() == RunKind.JOB
+                && ledger.hasPendingRun()
+                && ledger.wantedFence() < ledger.fence();
     }
 
     /** Whether the last run is a job run that has not completed. An {@code exec} is never repeated. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rule, line by line. */
@@ -100,19 +101,39 @@ final class DecisionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void runAfterARetractedTakeoverIsStillARepeat(boolean grantWasStored) {
-        Ledger interrupted = begun(9);
-        Ledger granted = decide(interrupted, false, false, QUEUE).ledger();
-        Ledger retracted = (grantWasStored ? granted : interrupted)
-                .ended(granted.last().retracted(interrupted.last(), NOW / 1000), false);
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void runAfterARetractedRepeatIsStillARepeat(boolean grantWasStored, boolean handedOff) {
+        Ledger died = begun(9);
+        Ledger interrupted =
+                handedOff ? died.ended(died.last().ended(RunOutcome.INTERRUPTED, "", NOW / 1000), false) : died;
 
+        RunInfo next = nextRun(afterRetractedGrant(interrupted, grantWasStored));
+
+        assertThat(next.reason()).isEqualTo(RunInfo.Reason.HANDOFF);
+        assertThat(next.attempt()).isEqualTo(2);
+    }
+
+    @Test
+    void runAfterARetractedAndCancelledRepeatIsAFirstAttempt() {
+        Ledger cancelled = Cancellation.dropPending(afterRetractedGrant(begun(9), true), "ops", NOW);
+
+        RunInfo next = nextRun(cancelled.requested(NOW + 1, new Ledger.Request("t", "", NOW / 1000)));
+
+        assertThat(next.reason()).isEqualTo(RunInfo.Reason.QUEUED);
+        assertThat(next.attempt()).isEqualTo(1);
+        assertThat(next.previousRun()).isEmpty();
+    }
+
+    private static Ledger afterRetractedGrant(Ledger before, boolean grantWasStored) {
+        Ledger granted = decide(before, false, false, QUEUE).ledger();
+        return (grantWasStored ? granted : before).ended(granted.last().retracted(before.last(), NOW / 1000), false);
+    }
+
+    private static RunInfo nextRun(Ledger ledger) {
         Answer next = Decision.decide(
-                retracted, List.of(), new LockObservation(false, false, NOW + SECOND, ASKED), QUEUE, "next");
-
+                ledger, List.of(), new LockObservation(false, false, NOW + SECOND, ASKED), QUEUE, "next");
         assertThat(next.kind()).isEqualTo(Kind.GRANTED);
-        assertThat(next.ledger().last().info().reason()).isEqualTo(RunInfo.Reason.HANDOFF);
-        assertThat(next.ledger().last().info().attempt()).isEqualTo(2);
+        return next.ledger().last().info();
     }
 
     @Test
