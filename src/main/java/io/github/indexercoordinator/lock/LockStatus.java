@@ -178,6 +178,11 @@ public record LockStatus(
                 .flatMap(want -> Cancellation.by(ledger, want));
     }
 
+    /** Who cancelled the job run with this fencing token, or its repeat. */
+    public Optional<String> runCancelledBy(long fence) {
+        return Cancellation.by(ledger, fence);
+    }
+
     /** The job's own run that holds the lock: a node's, or an {@code exec} of this job alone. */
     public Optional<RunInfo> currentRun() {
         return holder().flatMap(Holder::run).filter(RunInfo::countsAsResult);

@@ -11,6 +11,7 @@ import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.PhpShop;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The {@code reindex} command, with a node and the fake PHP application. */
 @Tag("slow")
@@ -205,17 +208,13 @@ final class ReindexIT {
     @Test
     void cancelAndInterruptionExplainThatTheRebuildGoesOn() throws Exception {
         startNode();
-        shop.set("fault-rebuild-" + SEARCH, "hold");
-        try (CoordinatorProcess reindex = start("reindex " + SEARCH)) {
-            eventually("it has started", () -> reindex.out().contains(SEARCH + ": started"));
+        try (CoordinatorProcess reindex = startHeldRebuild(SEARCH)) {
             run(0, "cancel " + SEARCH);
             assertThat(reindex.exitCode()).isEqualTo(76);
             assertThat(reindex.err()).contains("stay invalid", "pause " + SEARCH);
         }
 
-        shop.set("fault-rebuild-" + GRID, "hold");
-        try (CoordinatorProcess reindex = start("reindex " + GRID)) {
-            eventually("it has started", () -> reindex.out().contains(GRID + ": started"));
+        try (CoordinatorProcess reindex = startHeldRebuild(GRID)) {
             reindex.signal("TERM");
             assertThat(reindex.exitCode()).isEqualTo(143);
             assertThat(reindex.err()).contains("stay invalid", "pause " + GRID);
@@ -224,31 +223,52 @@ final class ReindexIT {
         awaitState(GRID, "valid");
     }
 
-    /** A node that finds the index invalid can start the rebuild before the command does. */
-    @Test
-    void cancelEndsTheCommandIfAnotherTriggerStartedTheRebuild() throws Exception {
-        String held = "hold rebuild-" + GRID;
-        shop.set("fault-rebuild-" + GRID, "hold");
-        shop.setStatus(GRID, "invalid");
+    /** The exec keeps the node from starting the rebuild so soon that the command takes it for an earlier run. */
+    private CoordinatorProcess startHeldRebuild(String index) throws Exception {
+        shop.set("fault-rebuild-" + index, "hold");
+        Files.writeString(shop.root().resolve("deploy"), "echo held; read line");
+        try (CoordinatorProcess exec = start("exec -q --wait=1m " + index + " -- sh deploy")) {
+            eventually("the exec holds the lock", () -> exec.out().contains("held"));
+            CoordinatorProcess reindex = start("reindex " + index);
+            try {
+                eventually("it waits", () -> reindex.out().contains("waiting for the run"));
+                exec.type("\n");
+                eventually("it has started", () -> reindex.out().contains(index + ": started"));
+                return reindex;
+            } catch (Exception | AssertionError failure) {
+                reindex.close();
+                throw failure;
+            }
+        }
+    }
+
+    /** Any job of the group can start the rebuild before the command does, and its trigger needs no id. */
+    @ParameterizedTest
+    @CsvSource({GRID + "," + GRID + ",next", PRICE + "," + SEARCH + ","})
+    void cancelEndsTheCommandIfAnotherTriggerStartedTheRebuild(String index, String job, String id) throws Exception {
+        String held = "hold rebuild-" + index;
+        shop.set("fault-rebuild-" + index, "hold");
+        shop.setStatus(index, "invalid");
         Node node = startNode();
         eventually("the earlier run rebuilds", () -> shop.trace().contains(held));
 
-        try (CoordinatorProcess reindex = start("reindex " + GRID)) {
+        try (CoordinatorProcess reindex = start("reindex " + index)) {
             eventually("it waits", () -> reindex.out().contains("waiting for the run"));
             reindex.signal("STOP");
             try {
-                run(0, "cancel " + GRID);
-                node.events().first("released", GRID);
-                run(0, "reindex --no-wait " + GRID);
+                run(0, "cancel " + index);
+                node.events().first("released", index);
+                node.publish(JsonObject.of("indexer", job, "id", id, "onlyInvalid", true)
+                        .encode());
                 eventually("the next run rebuilds", () -> Collections.frequency(shop.trace(), held) == 2);
             } finally {
                 reindex.signal("CONT");
             }
-            eventually("it follows that run", () -> reindex.out().contains(GRID + ": started"));
-            run(0, "cancel " + GRID);
+            eventually("it follows that run", () -> reindex.out().contains(index + ": started"));
+            run(0, "cancel " + job);
 
             assertThat(reindex.exitCode()).isEqualTo(76);
-            assertThat(reindex.err()).contains(GRID + ": cancelled by", "stay invalid");
+            assertThat(reindex.err()).contains(job + ": cancelled by", "stay invalid");
         }
     }
 

@@ -9,6 +9,8 @@ import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.client.TriggerRequest;
 import io.github.indexercoordinator.cli.trigger.Verdict;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -47,8 +49,8 @@ public final class ReindexSession {
     /** By lock, the owner token of a run or {@code exec} that began before the invalidation. */
     private final Map<String, String> earlierRuns = new LinkedHashMap<>();
 
-    /** By job, the trigger id of the latest run that this call has waited for, but did not start. */
-    private final Map<String, String> followedTriggers = new HashMap<>();
+    /** By job, the fencing token of the latest run that this call has waited for, but did not start. */
+    private final Map<String, Long> followedRuns = new HashMap<>();
 
     private final Map<String, Integer> completedRuns = new HashMap<>();
     private boolean unreadable;
@@ -136,13 +138,12 @@ public final class ReindexSession {
         }
         List<String> jobs = new ArrayList<>();
         for (IndexerSettings job : scope.jobsFor(notValid(states))) {
+            // Read before the cancellations, so that a lock that a cancel has freed cannot restart the rebuild.
             List<LockStatus> locks = readLocks(job.lockNames());
-            Optional<String> cancelledBy =
-                    Optional.ofNullable(followedTriggers.get(job.id())).flatMap(locks.get(0)::cancelledBy);
-            if (cancelledBy.isPresent()) {
-                return fail(ExitCode.LOCK_LOST, job.id() + ": cancelled by " + cancelledBy.get());
+            Optional<String> cancellation = followRunsOfGroup(job);
+            if (cancellation.isPresent()) {
+                return fail(ExitCode.LOCK_LOST, cancellation.get());
             }
-            locks.get(0).currentRun().ifPresent(run -> followedTriggers.put(job.id(), run.triggerId()));
             if (locks.stream().anyMatch(lock -> lock.holder().isPresent())) {
                 continue;
             }
@@ -165,6 +166,23 @@ public final class ReindexSession {
             return Optional.empty();
         }
         return runAndFollow(jobs);
+    }
+
+    /** Any job of a group can be rebuilding its indexes. Returns a message if such a run has been cancelled. */
+    private Optional<String> followRunsOfGroup(IndexerSettings job) throws Exception {
+        for (LockStatus lock : readLocks(List.copyOf(scope.shop().rebuiltBy(job.id())))) {
+            Optional<String> cancelledBy =
+                    Optional.ofNullable(followedRuns.get(lock.name())).flatMap(lock::runCancelledBy);
+            if (cancelledBy.isPresent()) {
+                return Optional.of(lock.name() + ": cancelled by " + cancelledBy.get());
+            }
+            lock.currentRun()
+                    .filter(run -> run.kind() == RunKind.JOB)
+                    .filter(run -> scope.all().contains(lock.name()) || run.origin() == TriggerOrigin.REINDEX_REQUIRED)
+                    .ifPresent(
+                            run -> followedRuns.put(lock.name(), lock.ledger().fence()));
+        }
+        return Optional.empty();
     }
 
     private static List<String> notValid(Map<String, Status> states) {
