@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.event.RunKind;
-import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -280,8 +279,10 @@ public final class Decision {
 
     /** After a retracted grant, {@code last} describes the run before it, which the next run does not repeat. */
     private static boolean showsSettledRun(Ledger ledger) {
-        RunOutcome outcome = ledger.last().info().outcome();
-        return outcome.isRecorded() && (!outcome.isCutShort() || AtMostOnce.lastFailureWasAbandoned(ledger));
+        RunInfo last = ledger.last().info();
+        boolean cancelled = Cancellation.lastTime(ledger).toEpochMilli() > last.startedAtMillis();
+        return last.outcome().isRecorded()
+                && (!last.outcome().isCutShort() || cancelled || AtMostOnce.lastFailureWasAbandoned(ledger));
     }
 
     /** If the store never applied the retracted grant, its fencing token is above the one that is still wanted. */

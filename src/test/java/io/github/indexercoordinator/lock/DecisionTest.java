@@ -103,25 +103,33 @@ final class DecisionTest {
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true", "false, true"})
     void runAfterARetractedRepeatIsStillARepeat(boolean grantWasStored, boolean handedOff) {
-        Ledger died = begun(9);
-        Ledger interrupted =
-                handedOff ? died.ended(died.last().ended(RunOutcome.INTERRUPTED, "", NOW / 1000), false) : died;
-
-        RunInfo next = nextRun(afterRetractedGrant(interrupted, grantWasStored));
+        RunInfo next = nextRun(afterRetractedGrant(interrupted(handedOff), grantWasStored));
 
         assertThat(next.reason()).isEqualTo(RunInfo.Reason.HANDOFF);
         assertThat(next.attempt()).isEqualTo(2);
     }
 
-    @Test
-    void runAfterARetractedAndCancelledRepeatIsAFirstAttempt() {
-        Ledger cancelled = Cancellation.dropPending(afterRetractedGrant(begun(9), true), "ops", NOW);
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void cancelledRunIsNotRepeatedWhicheverGrantIsRetracted(boolean grantWasStored, boolean handedOff) {
+        Ledger interrupted = interrupted(handedOff);
+        Ledger retractedBefore = cancelledAndTriggered(afterRetractedGrant(interrupted, grantWasStored), NOW + 1000);
+        Ledger retractedAfter = afterRetractedGrant(cancelledAndTriggered(interrupted, NOW - SECOND), grantWasStored);
 
-        RunInfo next = nextRun(cancelled.requested(NOW + 1, new Ledger.Request("t", "", NOW / 1000)));
+        assertThat(List.of(nextRun(retractedBefore), nextRun(retractedAfter)))
+                .extracting(RunInfo::attempt)
+                .containsOnly(1);
+        assertThat(nextRun(retractedBefore).previousRun()).isEmpty();
+    }
 
-        assertThat(next.reason()).isEqualTo(RunInfo.Reason.QUEUED);
-        assertThat(next.attempt()).isEqualTo(1);
-        assertThat(next.previousRun()).isEmpty();
+    private static Ledger interrupted(boolean handedOff) {
+        Ledger died = begun(9);
+        return handedOff ? died.ended(died.last().ended(RunOutcome.INTERRUPTED, "", NOW / 1000), false) : died;
+    }
+
+    private static Ledger cancelledAndTriggered(Ledger ledger, long clock) {
+        return Cancellation.dropPending(ledger, "ops", clock)
+                .requested(clock + 1, new Ledger.Request("t", "", clock / 1000));
     }
 
     private static Ledger afterRetractedGrant(Ledger before, boolean grantWasStored) {
