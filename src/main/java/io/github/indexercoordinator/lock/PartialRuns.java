@@ -17,7 +17,7 @@ public final class PartialRuns {
                 || grant.copies().values().stream().anyMatch(copy -> rebuildsOnlyInvalid(copy.ledger(), origin));
     }
 
-    static boolean rebuildsOnlyInvalid(Ledger ledger, TriggerOrigin origin) {
+    public static boolean rebuildsOnlyInvalid(Ledger ledger, TriggerOrigin origin) {
         return origin == TriggerOrigin.REINDEX_REQUIRED
                 || (origin == TriggerOrigin.RETRY
                         && Retry.outstanding(ledger).filter(Retry::onlyInvalid).isPresent());

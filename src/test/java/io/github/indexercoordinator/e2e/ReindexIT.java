@@ -273,6 +273,24 @@ final class ReindexIT {
     }
 
     @Test
+    void cancellingAnEarlierRunOfADependentDoesNotEndTheCommand() throws Exception {
+        reconfigure("{ group: catalog }", "{}");
+        shop.set("fault-rebuild-" + SEARCH, "hold");
+        shop.setStatus(SEARCH, "invalid");
+        startNode();
+        eventually("the earlier run rebuilds", () -> shop.trace().contains("hold rebuild-" + SEARCH));
+        shop.set("fault-rebuild-" + SEARCH, "");
+
+        try (CoordinatorProcess reindex = start("reindex " + PRICE)) {
+            eventually("the source is rebuilt", () -> reindex.out().contains(PRICE + ": rebuilt"));
+            run(0, "cancel " + SEARCH);
+
+            assertThat(reindex.exitCode()).as(reindex::err).isZero();
+        }
+        assertThat(rebuilds()).endsWith(SEARCH);
+    }
+
+    @Test
     void refusalsInvalidateNothing() throws Exception {
         assertThat(run(69, "reindex " + PRICE)).contains("no node is up");
         startNode();

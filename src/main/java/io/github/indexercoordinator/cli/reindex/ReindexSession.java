@@ -10,10 +10,11 @@ import io.github.indexercoordinator.cli.client.TriggerRequest;
 import io.github.indexercoordinator.cli.trigger.Verdict;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunKind;
-import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.PartialRuns;
+import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -176,13 +177,20 @@ public final class ReindexSession {
             if (cancelledBy.isPresent()) {
                 return Optional.of(lock.name() + ": cancelled by " + cancelledBy.get());
             }
-            lock.currentRun()
-                    .filter(run -> run.kind() == RunKind.JOB)
-                    .filter(run -> scope.all().contains(lock.name()) || run.origin() == TriggerOrigin.REINDEX_REQUIRED)
-                    .ifPresent(
-                            run -> followedRuns.put(lock.name(), lock.ledger().fence()));
+            if (isRebuildingForThisCall(lock)) {
+                followedRuns.put(lock.name(), lock.ledger().fence());
+            }
         }
         return Optional.empty();
+    }
+
+    private boolean isRebuildingForThisCall(LockStatus lock) {
+        Optional<RunInfo> run = lock.currentRun().filter(current -> current.kind() == RunKind.JOB);
+        return run.isPresent()
+                && !earlierRuns.containsKey(lock.name())
+                && (scope.all().contains(lock.name())
+                        || PartialRuns.rebuildsOnlyInvalid(
+                                lock.ledger(), run.get().origin()));
     }
 
     private static List<String> notValid(Map<String, Status> states) {
