@@ -145,6 +145,16 @@ final class DecisionTest {
     }
 
     @Test
+    void triggerThatOneStoreRecordedAsCoveredIsSettledOnceAnotherHasTheRelease() {
+        Ledger released = completed(begun(9));
+        Ledger covered = decide(begun(9), true, false, SKIP, ask("t")).ledger();
+
+        assertThat(decide(released.merge(covered), true, false, SKIP, ask("t")).kind())
+                .isEqualTo(Kind.SETTLED);
+        assertThat(decide(released, true, false, SKIP, ask("t")).kind()).isEqualTo(Kind.WAITS);
+    }
+
+    @Test
     void whoQueuesWaitsForARunThatBeginsLaterAndWhoSkipsIsContent() {
         assertEquals(Kind.WAITS, decide(begun(9), true, false, QUEUE, ask("t")).kind());
         assertEquals(Kind.COVERED, decide(begun(9), true, false, SKIP, ask("t")).kind());
