@@ -98,9 +98,10 @@ lock:
   minInterval: 10s
   # Time between SIGTERM and SIGKILL when a job is stopped.
   killGrace: 5s
-  # After a crash, the restarted node frees the locks of runs whose processes and SQL statements have ended.
-  # Set it to false for a job whose work continues on another machine.
-  #earlyTakeover: true
+  # Whether a node that restarts after a crash frees its runs' locks before they expire. Set it to true, here or
+  # for one job, only if the work ends with the job's local processes and its statements on mysql.uri.
+  # If omitted: true for Magento's indexers and index_cron with their own commands and database, otherwise false.
+  #earlyTakeover: false
 
 triggers:
   # The Redis channel for triggers.
@@ -280,4 +281,4 @@ jobs:
   #  heartbeat: 10s
   #  minInterval: 10s
   #  killGrace: 5s
-  #  earlyTakeover: true
+  #  earlyTakeover: false

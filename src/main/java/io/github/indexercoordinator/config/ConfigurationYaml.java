@@ -44,6 +44,10 @@ public final class ConfigurationYaml {
         }
         for (String name : Schema.namesIn(schemaPath)) {
             String path = prefix + name;
+            if (path.equals(Schema.LOCK_EARLY_TAKEOVER.path())
+                    && !configuration.settings().isGiven(Schema.LOCK_EARLY_TAKEOVER)) {
+                continue; // Neither value means the same as the missing key. Each job shows its own.
+            }
             EffectiveSettings.Setting setting =
                     configuration.settings().byPath().get(path);
             entries.put(name, setting == null ? section(path, path + ".") : value(name, setting));

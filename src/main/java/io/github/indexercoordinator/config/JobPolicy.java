@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * @param enabled false if nodes start no run of the job
  * @param description one line of plain text for operators; may be empty
  * @param envFiles the files with further variables, relative to the job's directory
- * @param earlyTakeover whether a restarted node may free the locks of a run that died with its previous process
+ * @param earlyTakeover whether a restarted node may free the locks of a run that died with its previous process;
+ *     true states that the job's work ends with its local processes and its statements on {@code mysql.uri}
  */
 public record JobPolicy(
         Duration waitForChildren,
@@ -94,7 +95,7 @@ public record JobPolicy(
     }
 
     /**
-     * The policy of an enabled job without schedule lists, a description or env files.
+     * The policy of an enabled job without schedule lists, a description, env files or early takeover.
      *
      * @param waitForChildren how long child processes may continue under the lock after the main process exits by itself
      * @param onInterrupt whether an interrupted run is repeated
@@ -138,7 +139,7 @@ public record JobPolicy(
                 /* enabled= */ true,
                 "",
                 List.of(),
-                /* earlyTakeover= */ true);
+                /* earlyTakeover= */ false);
     }
 
     /** {@return all items of {@code expectSchedule}, of which {@link #expectSchedule} is the first} */

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Reads each job's {@link JobPolicy}. */
 record JobPolicyReader(Values values) {
-    JobPolicy read(String id, ZoneId zone) {
+    JobPolicy read(String id, ZoneId zone, boolean inheritedEarlyTakeover) {
         // The jobs named in defaults.after would otherwise depend on themselves.
         List<String> defaultAfter = values.inherited(Schema.AFTER);
         List<String> inheritedAfter = defaultAfter.contains(id) ? List.of() : defaultAfter;
@@ -34,7 +34,7 @@ record JobPolicyReader(Values values) {
                         .replaceAll("[\\s\\p{Cc}\\p{Zl}\\p{Zp}]+", " ")
                         .strip(),
                 values.of(id, Schema.ENV_FILE),
-                values.of(id, Schema.EARLY_TAKEOVER, values.get(Schema.LOCK_EARLY_TAKEOVER)));
+                values.of(id, Schema.EARLY_TAKEOVER, inheritedEarlyTakeover));
     }
 
     private static List<Schedule> afterFirst(List<CronExpression> expressions, ZoneId zone) {

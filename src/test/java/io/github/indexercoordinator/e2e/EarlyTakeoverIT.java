@@ -3,14 +3,24 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.MarkdownPage;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.NodeProcess;
+import io.github.indexercoordinator.testing.PhpShop;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.Signal;
+import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +29,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,12 +47,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 final class EarlyTakeoverIT {
     private static final String WORK = "INSERT INTO work SELECT SLEEP(1) FROM work a, work b, work c, work d";
+    private static final String LONG_LEASE = "lock: { ttl: 10m, heartbeat: 1m }\n";
+    private static final String FREED = "freed the locks";
+    private static final String TURNED_OFF = "earlyTakeover is false";
 
     private final Vertx vertx = Vertx.vertx();
     private final RedisProcess redis = new RedisProcess();
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final Path folder;
     private String settings = "";
+    private List<String> nodeWrapper = List.of();
 
     EarlyTakeoverIT(@TempDir Path folder) {
         this.folder = folder;
@@ -51,19 +67,23 @@ final class EarlyTakeoverIT {
         for (NodeProcess node : nodes) {
             kill(node);
         }
+        Traces.of(folder.toString()).forEach(ProcessHandle::destroyForcibly);
         redis.close();
         answer(vertx.close());
     }
 
     private void configure(String stores, String jobs) throws IOException {
         Files.writeString(folder.resolve("job"), "echo \"$INDEXER_RUN_ID\" >> \"$1\"; shift; \"$@\"\n");
-        settings = stores + "\nlock: { ttl: 10m, heartbeat: 1m }\ndefaults: { directory: " + folder + " }\njobs:\n"
-                + jobs.indent(2);
+        settings = stores + "\n" + LONG_LEASE + "defaults: { directory: " + folder + " }\njobs:\n" + jobs.indent(2);
+    }
+
+    private String redisAlone() throws Exception {
+        return "redis: { uris: ['" + redis.start().uri() + "'], waitAfterStart: false }";
     }
 
     @CanIgnoreReturnValue
     private NodeProcess start() throws Exception {
-        NodeProcess node = NodeProcess.start("web1", folder, settings);
+        NodeProcess node = NodeProcess.startThrough(nodeWrapper, "web1", folder, settings);
         nodes.add(node);
         node.awaitReady();
         return node;
@@ -89,16 +109,18 @@ final class EarlyTakeoverIT {
     private void awaitRecord(String job, int attempt, String text) throws Exception {
         eventually(job + " has started", () -> runs(job).size() == attempt);
         eventually(job + " is recorded", () -> {
-            try (Stream<Path> directories = Files.list(folder.resolve("state/indexer-coordinator/active"))) {
-                return Files.readString(directories
-                                .findFirst()
-                                .orElse(folder)
-                                .resolve(runs(job).get(attempt - 1)))
-                        .contains(text);
+            try {
+                return Files.readString(recordFile(job, attempt)).contains(text);
             } catch (NoSuchFileException notYet) {
                 return false;
             }
         });
+    }
+
+    private Path recordFile(String job, int attempt) throws IOException {
+        try (Stream<Path> directories = Files.list(folder.resolve("state/indexer-coordinator/active"))) {
+            return directories.findFirst().orElse(folder).resolve(runs(job).get(attempt - 1));
+        }
     }
 
     private List<String> runs(String job) throws IOException {
@@ -113,18 +135,158 @@ final class EarlyTakeoverIT {
                 .contains(runs(job).get(runs(job).size() - 1));
     }
 
+    /** Starts a Bash script as a job that does not set the key. */
+    private NodeProcess runUnmarked(String stores, String script) throws Exception {
+        configure(stores, "unmarked: { command: sh job unmarked bash script }");
+        Files.writeString(folder.resolve("script"), script);
+        NodeProcess node = start();
+        run(node, "unmarked", "unmarked");
+        return node;
+    }
+
+    private void assertLockOutlastsRestart(String reason) throws Exception {
+        NodeProcess restarted = start();
+        assertThat(awaitDecision(restarted, "unmarked")).doesNotContain(FREED);
+        assertLeftToExpire(restarted, "unmarked", reason);
+        assertThat(runs("unmarked")).hasSize(1);
+    }
+
+    /** The log line that says whether the job's lock was freed. */
+    private static String awaitDecision(NodeProcess node, String job) throws Exception {
+        List<String> lines = new ArrayList<>();
+        eventually(
+                "the node has decided about " + job,
+                () -> lines.addAll(node.lastLines(200).stream()
+                        .filter(line -> line.contains("indexer=" + job + " "))
+                        .filter(line -> line.contains(FREED) || line.contains("no early takeover"))
+                        .toList()));
+        return lines.get(0);
+    }
+
+    private static ServerSocket listen(String address, int port) throws IOException {
+        ServerSocket server = new ServerSocket(port, 1, InetAddress.getByName(address));
+        server.setSoTimeout(60_000);
+        return server;
+    }
+
+    private static String connectTo(ServerSocket server) {
+        return "exec sleep 600 3<>/dev/tcp/" + server.getInetAddress().getHostAddress() + "/" + server.getLocalPort();
+    }
+
+    /** Lets the node take a complete sample of the job's connection first. */
+    private void killWhileConnected(NodeProcess node, ServerSocket server) throws Exception {
+        try (Socket unused = server.accept()) {
+            Set<String> versions = new HashSet<>();
+            eventually("the record was updated twice", () -> {
+                versions.add(Files.readString(recordFile("unmarked", 1)));
+                return versions.size() > 2;
+            });
+            kill(node);
+        }
+    }
+
+    @Test
+    void byDefaultTheLockOutlastsAnotherUsersConnection() throws Exception {
+        assumeTrue(ThisUser.isRoot(), "needs root to switch users");
+        // Like a node that is not root, this one cannot read another user's open files.
+        nodeWrapper = List.of("setpriv", "--bounding-set=-sys_ptrace");
+        try (ServerSocket database = listen("127.0.0.1", 0)) {
+            killWhileConnected(
+                    runUnmarked(redisAlone(), "setpriv --reuid=65534 bash -c '" + connectTo(database) + "'"), database);
+
+            assertLockOutlastsRestart(TURNED_OFF);
+        }
+    }
+
+    @Test
+    void byDefaultTheLockOutlastsAWebRequest() throws Exception {
+        String stores = redisAlone();
+        // The node overlooks this port just as it does 80 and 443, which a test cannot use.
+        try (ServerSocket web = listen("127.0.0.2", redis.port())) {
+            killWhileConnected(runUnmarked(stores, connectTo(web)), web);
+
+            assertLockOutlastsRestart(TURNED_OFF);
+        }
+    }
+
+    @Test
+    void byDefaultTheLockOutlastsAConnectionMadeDuringAStall() throws Exception {
+        try (ServerSocket database = listen("127.0.0.1", 0)) {
+            NodeProcess node = runUnmarked(redisAlone(), "until [ -e go ]; do sleep 0.1; done; " + connectTo(database));
+            Signal.send("STOP", node.process().pid());
+            Files.createFile(folder.resolve("go"));
+            database.accept().close();
+            kill(node);
+
+            assertLockOutlastsRestart(TURNED_OFF);
+        }
+    }
+
+    @Test
+    void byDefaultTheLockOutlastsAChildThatLeftItsSessionAndEnvironment() throws Exception {
+        NodeProcess node = runUnmarked(
+                redisAlone(),
+                "setsid -f env -i sh -c ': >hidden; while sleep 1; do :; done' " + folder + "; sleep 600");
+        eventually("the child runs", () -> Files.exists(folder.resolve("hidden")));
+        kill(node);
+
+        assertLockOutlastsRestart(TURNED_OFF);
+    }
+
+    @Test
+    void recordOfVersion050IsNotTheOperatorsStatement() throws Exception {
+        configure(redisAlone(), "unmarked: { command: sh job unmarked sleep 600, earlyTakeover: true }");
+        NodeProcess node = start();
+        run(node, "unmarked", "unmarked");
+        kill(node);
+        Path file = recordFile("unmarked", 1);
+        JsonObject record = new JsonObject(Files.readString(file));
+        record.remove("optIn");
+        Files.writeString(file, record.encode());
+
+        assertLockOutlastsRestart("version 0.5.0");
+    }
+
+    @Test
+    void indexCronOfTheGuideIsTakenOverEarly() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        PhpShop shop = PhpShop.open(server, "early_takeover", folder.resolve("shop"));
+        // The node cannot identify the sessions of a socket file.
+        Path envPhp = shop.root().resolve("app/etc/env.php");
+        Files.writeString(
+                envPhp,
+                Files.readString(envPhp)
+                        .replace(server.socket().toString(), "127.0.0.1:" + server.port())
+                        .replace("'shop'", "'" + server.user() + "'"));
+        settings = LONG_LEASE
+                + MarkdownPage.read(Path.of("docs/magento.md"))
+                        .codeBlocks("yaml")
+                        .get(0)
+                        .replaceFirst("redis: .*", redisAlone())
+                        .replace("/var/www/html", shop.root().toString());
+        shop.set("fault-grid_view", "hold");
+        shop.change("grid_view", 7);
+        NodeProcess first = start();
+        eventually("the update is in progress", () -> shop.trace().contains("hold grid_view"));
+        kill(first);
+        shop.set("fault-grid_view", "");
+
+        assertThat(awaitDecision(start(), "index_cron")).contains(FREED);
+        eventually("the update is repeated", () -> shop.trace().contains("purge grid_7"));
+    }
+
     @Test
     void onlyTheFirstInterruptionOfLocalWorkIsTakenOverEarly() throws Exception {
         try (MariadbProcess other = new MariadbProcess().start()) {
-            configure("redis: { uris: ['" + redis.start().uri() + "'], waitAfterStart: false }", """
+            configure(redisAlone(), """
                     local: { command: sh job local sleep 600, group: heavy }
                     remote: { command: sh job remote env VIA=/usr/bin/ssh sleep 600 }
                     optout: { command: sh job optout sleep 600, earlyTakeover: false }
                     bytcp: { command: sh job bytcp %1$s --no-defaults -utest -h127.0.0.1 -P%2$d -e 'DO SLEEP(600)' }
                     again: { command: sh job again bash first-run-connects, whenBusy: queue }
                     byfile: { command: sh job byfile %1$s --no-defaults -utest -S%3$s -e 'DO SLEEP(600)' }
-                    """.formatted(
-                            other.client(), other.port(), other.socket()));
+                    """.formatted(other.client(), other.port(), other.socket()));
+            settings = settings.replace("lock: {", "lock: { earlyTakeover: true,");
             Files.writeString(
                     folder.resolve("first-run-connects"),
                     "mkdir begun || exec sleep 600; exec 3<>/dev/tcp/127.0.0.1/" + other.port()
@@ -143,7 +305,7 @@ final class EarlyTakeoverIT {
             NodeProcess second = start();
             awaitRecord("local", 2, "local");
             assertLeftToExpire(second, "remote", "its command names ssh");
-            assertLeftToExpire(second, "optout", "earlyTakeover is false");
+            assertLeftToExpire(second, "optout", TURNED_OFF);
             assertLeftToExpire(second, "bytcp", "127.0.0.1:" + other.port());
             assertLeftToExpire(second, "byfile", "a Unix socket");
             assertLeftToExpire(second, "again", "127.0.0.1:" + other.port());
@@ -170,7 +332,7 @@ final class EarlyTakeoverIT {
                                             : "waitAfterStart: false, uris: ['"
                                                     + redis.start().uri() + "']",
                                     server.uri("shop")),
-                    "load: { command: sh job load sh once }");
+                    "load: { command: sh job load sh once, earlyTakeover: true }");
             NodeProcess first = start();
             run(first, "load", "client");
             eventually("the statement runs", () -> mysql.runs(WORK));

@@ -177,7 +177,7 @@ final class Rig implements AutoCloseable {
                 maxRuns: %d
                 redis: { topology: %s,%s commandTimeout: 500ms }
                 %s
-                lock: { ttl: %ds, heartbeat: 1s, killGrace: 500ms, minInterval: 0s }
+                lock: { ttl: %ds, heartbeat: 1s, killGrace: 500ms, minInterval: 0s, earlyTakeover: true }
                 defaults: { command: [bash, "%s", "%s"], directory: /tmp, timeout: 60s }
                 indexers:
                 %s""".formatted(

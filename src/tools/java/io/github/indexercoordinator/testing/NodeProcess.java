@@ -42,15 +42,28 @@ public final class NodeProcess {
     }
 
     static NodeProcess start(String name, Path folder, String settings, List<String> jvmOptions) throws IOException {
+        return start(List.of(), name, folder, settings, jvmOptions);
+    }
+
+    /** Starts a node through a program that replaces itself with its arguments, such as {@code setpriv}. */
+    public static NodeProcess startThrough(List<String> wrapper, String name, Path folder, String settings)
+            throws IOException {
+        return start(wrapper, name, folder, settings, ClassArchive.options());
+    }
+
+    private static NodeProcess start(
+            List<String> wrapper, String name, Path folder, String settings, List<String> jvmOptions)
+            throws IOException {
         int port = Ports.free();
         // A token of its own, so that none is made in the home of whoever runs this.
         String own = "node: %s%nhttp: { port: %d, token: %s }%n".formatted(name, port, TOKEN);
         Path file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);
         Path log = folder.resolve(name + ".log");
-        return new NodeProcess(name, port, log, launch(folder, file, log, jvmOptions));
+        return new NodeProcess(name, port, log, launch(wrapper, folder, file, log, jvmOptions));
     }
 
-    private static Process launch(Path folder, Path file, Path log, List<String> jvmOptions) throws IOException {
+    private static Process launch(List<String> wrapper, Path folder, Path file, Path log, List<String> jvmOptions)
+            throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 "env",
                 Signal.RESET_ALL,
@@ -61,6 +74,7 @@ public final class NodeProcess {
                 "-Xmx128m",
                 // What a killed node leaves there goes with the folder.
                 "-Djava.io.tmpdir=" + folder);
+        builder.command().addAll(0, wrapper);
         builder.command().addAll(jvmOptions);
         builder.command().addAll(List.of("-jar", ClassArchive.JAR.toString(), "-c", file.toString(), "run"));
         builder.environment().keySet().removeIf(variable -> variable.startsWith("COORDINATOR_"));

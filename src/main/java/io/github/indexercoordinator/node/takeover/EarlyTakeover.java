@@ -49,7 +49,7 @@ public final class EarlyTakeover {
                 clock,
                 job -> Optional.ofNullable(live.jobs().get(job))
                         .map(settings -> settings.policy().earlyTakeover())
-                        .orElse(true),
+                        .orElse(false),
                 job -> stores.sharesMysqlUserWithMagento() && live.current().requiresMysqlLease(job),
                 run -> {
                     stores.ledgers().invalidateAll();

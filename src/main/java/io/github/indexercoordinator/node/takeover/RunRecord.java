@@ -47,6 +47,7 @@ record RunRecord(
                                 .map(session -> JsonObject.of("id", session.id(), "client", session.client()))
                                 .toList()))
                 .put("obstacle", obstacle)
+                .put("optIn", true)
                 .put("currentUntilMs", currentUntil.toMillis());
     }
 
@@ -68,13 +69,17 @@ record RunRecord(
                 .map(JsonObject.class::cast)
                 .map(session -> new Session(session.getLong("id"), session.getString("client")))
                 .collect(Collectors.toSet());
+        // Without this field, an empty obstacle may only mean that earlyTakeover was on by default.
+        String obstacle = json.getBoolean("optIn", false)
+                ? requireNonNull(json.getString("obstacle"))
+                : "it was started by version 0.5.0";
         return new RunRecord(
                 token,
                 locks,
                 Duration.ofMillis(json.getLong("ttlMs")),
                 processes,
                 sessions,
-                requireNonNull(json.getString("obstacle")),
+                obstacle,
                 Duration.ofMillis(json.getLong("currentUntilMs")));
     }
 }

@@ -1,0 +1,59 @@
+package io.github.indexercoordinator.config;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The default of {@code earlyTakeover}. It is true only for Magento's own commands, whose work is known to happen in
+ * local processes and in the database of {@code env.php}.
+ *
+ * @param root the shop's directory; empty if the default is false for all jobs
+ */
+record TakeoverDefault(Optional<Path> root) {
+    /** A PHP binary and its options, joined by NUL, which no argument contains. */
+    private static final Pattern PLAIN_PHP = Pattern.compile("([^\0]*/)?php[0-9.]*(\0(-[cd]\0?[^\0]+|-[fn]))*+");
+
+    /**
+     * Decides what applies to all jobs.
+     *
+     * @param root empty unless {@code mysql.uri} comes from this shop's {@code env.php}
+     * @param commands those of all jobs
+     */
+    static TakeoverDefault of(Optional<Path> root, Collection<List<String>> commands) {
+        // An indexer's runs also start scripts with the words that precede update-views.php.
+        boolean local = commands.stream()
+                .filter(command -> command.contains(IndexerSettings.UPDATE_VIEWS))
+                .allMatch(command -> isPlainPhp(command.subList(0, command.indexOf(IndexerSettings.UPDATE_VIEWS))));
+        return new TakeoverDefault(root.filter(shop -> local));
+    }
+
+    boolean isOnFor(
+            String job, List<String> command, String directory, Map<String, String> variables, List<String> envFiles) {
+        // Another directory or these variables can select another database.
+        return root.filter(shop -> directory.equals(shop.toString()) || directory.equals(shop + "/"))
+                .filter(shop -> envFiles.isEmpty()
+                        && variables.keySet().stream().noneMatch(name -> name.startsWith("MAGENTO_DC_")))
+                .filter(shop -> job.equals(MagentoReader.INDEX_CRON)
+                        ? command.contains(IndexerSettings.UPDATE_VIEWS)
+                        : reindexes(job, command, shop))
+                .isPresent();
+    }
+
+    private static boolean reindexes(String indexer, List<String> command, Path shop) {
+        int name = command.indexOf("indexer:reindex");
+        return name > 0
+                && command.contains(indexer)
+                && Stream.of("", "./", shop + "/")
+                        .anyMatch(path -> command.get(name - 1).equals(path + "bin/magento"))
+                && (name == 1 || isPlainPhp(command.subList(0, name - 1)));
+    }
+
+    private static boolean isPlainPhp(List<String> words) {
+        return PLAIN_PHP.matcher(String.join("\0", words)).matches();
+    }
+}
