@@ -34,6 +34,11 @@ public final class ProcessTable {
         return lives(pid) ? Optional.of(Long.parseLong(stat(pid)[START])) : Optional.empty();
     }
 
+    /** Identifies the boot from which {@link #startOf} counts. */
+    public String bootId() throws IOException {
+        return Files.readString(proc.resolve("sys/kernel/random/boot_id")).strip();
+    }
+
     /**
      * The live processes of a run: those with its mark, in its cgroup, or in one of its sessions.
      *

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.NewFile;
+import io.github.indexercoordinator.guard.ProcessTable;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.vertx.core.json.DecodeException;
@@ -101,22 +102,40 @@ final class CrashMarker {
     }
 
     private static boolean isAlive(JsonFields marker) {
-        return ProcessHandle.of(marker.number("pid"))
-                .filter(process -> startOf(process).equals(marker.text("started")))
-                .flatMap(process -> process.info().command()) // A zombie has none.
+        long pid = marker.number("pid");
+        String recorded = marker.text("process");
+        // Versions up to 0.5.0 record only the start by the wall clock, which changes when that clock is set.
+        return identityOf(pid)
+                .filter(live ->
+                        recorded.isEmpty() ? startOf(pid).equals(marker.text("started")) : live.equals(recorded))
                 .isPresent();
     }
 
-    private static String startOf(ProcessHandle process) {
-        return process.info().startInstant().map(Instant::toString).orElse("unknown");
+    /** Distinguishes a live process from all others that have had its id. */
+    private static Optional<String> identityOf(long pid) {
+        ProcessTable processes = new ProcessTable(Path.of("/proc"));
+        try {
+            String boot = processes.bootId();
+            return processes.startOf(pid).map(start -> boot + " " + start);
+        } catch (IOException noProc) {
+            return Optional.empty();
+        }
+    }
+
+    private static String startOf(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().startInstant())
+                .map(Instant::toString)
+                .orElse("unknown");
     }
 
     private void write() throws IOException {
         Files.createDirectories(
                 requireNonNull(file.getParent()),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        ProcessHandle self = ProcessHandle.current();
-        JsonObject marker = JsonObject.of("pid", self.pid(), "started", startOf(self), "since", nodeStart.toString());
+        long pid = ProcessHandle.current().pid();
+        JsonObject marker = JsonObject.of("pid", pid, "started", startOf(pid), "since", nodeStart.toString());
+        identityOf(pid).ifPresent(identity -> marker.put("process", identity));
         Files.move(NewFile.write(file, marker.encode()), file, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
+import io.github.indexercoordinator.guard.ProcessTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,24 +15,16 @@ import java.util.Optional;
  * @param name at most 15 characters, as the process has chosen it
  */
 record LocalProcess(long pid, long start, String user, String name) {
-    private static final int START = 19;
+    private static final Path PROC = Path.of("/proc");
 
     /** The living process of this number, if there is one that we may see. */
     static Optional<LocalProcess> of(long pid) {
-        Path folder = Path.of("/proc", Long.toString(pid));
+        Path folder = PROC.resolve(Long.toString(pid));
         try {
-            // Its name stands in brackets, and may have some itself.
-            String stat = new String(Files.readAllBytes(folder.resolve("stat")), StandardCharsets.UTF_8);
-            int end = stat.lastIndexOf(')');
-            String[] fields = stat.substring(end + 2).split(" ", -1);
-            boolean dead = fields[0].equals("Z") || fields[0].equals("X");
-            return dead
-                    ? Optional.empty()
-                    : Optional.of(new LocalProcess(
-                            pid,
-                            Long.parseLong(fields[START]),
-                            Files.getOwner(folder).getName(),
-                            stat.substring(stat.indexOf('(') + 1, end)));
+            String user = Files.getOwner(folder).getName();
+            String name =
+                    new String(Files.readAllBytes(folder.resolve("comm")), StandardCharsets.UTF_8).stripTrailing();
+            return new ProcessTable(PROC).startOf(pid).map(start -> new LocalProcess(pid, start, user, name));
         } catch (IOException gone) {
             return Optional.empty();
         }

@@ -47,7 +47,7 @@ final class RunRecordFiles {
         Path time = proc.resolve("self/ns/time");
         scope = String.join(
                 " ",
-                Files.readAllLines(proc.resolve("sys/kernel/random/boot_id")).get(0),
+                new ProcessTable(proc).bootId(),
                 Files.readSymbolicLink(proc.resolve("self/ns/pid")).toString(),
                 Files.isSymbolicLink(time) ? Files.readSymbolicLink(time).toString() : "",
                 Files.getOwner(proc.resolve("self")).getName(),
