@@ -12,6 +12,7 @@ import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.testing.ClassArchive;
+import io.github.indexercoordinator.testing.CurrentStatus;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.Traces;
@@ -257,9 +258,9 @@ final class InstalledFleet {
         pollSlowly("the journal has " + List.of(lines), () -> journal().containsAll(List.of(lines)));
     }
 
-    /** Each open problem as its kind and subject, such as {@code failing feed}. */
+    /** Each open problem as its kind and subject, such as {@code failing feed}, from a report newer than this call. */
     List<String> problems() throws Exception {
-        return get("/api/status").getJsonArray("problems").stream()
+        return CurrentStatus.read(() -> node(1).http("GET", "/api/status").body()).getJsonArray("problems").stream()
                 .map(JsonObject.class::cast)
                 .map(problem -> problem.getString("kind") + " " + problem.getString("subject"))
                 .toList();

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.cli.CommandLines;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.testing.BrowserPage;
+import io.github.indexercoordinator.testing.CurrentStatus;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.NotificationSink;
@@ -245,8 +246,9 @@ final class MonitoredFleet implements AutoCloseable {
         return "#attention-list [data-kind=" + kind + "][data-subject=" + subject + "]";
     }
 
+    /** The problems in a report that is newer than this call. */
     List<Problem> problems() throws Exception {
-        return problemsIn(get("/api/status"));
+        return problemsIn(CurrentStatus.read(() -> get("/api/status")).encode());
     }
 
     private static List<Problem> problemsIn(String status) {

@@ -41,6 +41,7 @@ final class OneMachineIT extends InstalledFleetSite {
 
     @Test
     void aRunIsShownAndCancelledWithoutWarningsAboutRedis() throws Exception {
+        assertThat(fleet.problems()).isEmpty();
         assertThat(fleet.operate("status")).startsWith("No problems.");
         assertThat(fleet.operate("logs", "feed")).isEqualTo("No run of feed found.\n");
         startLongRun();

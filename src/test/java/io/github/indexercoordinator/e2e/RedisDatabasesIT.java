@@ -3,6 +3,7 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.CurrentStatus;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.vertx.core.json.JsonObject;
@@ -64,7 +65,8 @@ final class RedisDatabasesIT {
                         .encode())
                 .contains("Redis database 6", "namespace");
         assertThat(get(production, "/api/history?skips=true")).doesNotContain("staging");
-        assertThat(get(staging, "/api/status")).doesNotContain("database-mismatch");
+        assertThat(CurrentStatus.read(() -> get(staging, "/api/status")).encode())
+                .doesNotContain("database-mismatch");
         assertThat(get(staging, "/api/history?skips=true"))
                 .containsOnlyOnce("\"skipped\"")
                 .doesNotContain("redisDatabase");
