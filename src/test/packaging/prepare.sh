@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# usage: prepare.sh [DIRECTORY]
+# usage: prepare.sh DIRECTORY [PROCEDURE...]
 # The part of scripts/test-packages that needs the network. Creates $WORK/root, $WORK/dist and $WORK/previous.
 set -euo pipefail
+procedures=("${@:2}")
 
 bootstrap_root() {
   local suite mirror
@@ -41,9 +42,20 @@ provide_release() {
   install -D -m 644 "$cached" "$WORK/previous/$1.deb"
 }
 
+# usage: is_needed VERSION
+is_needed() {
+  local procedure
+  for procedure in "${procedures[@]}"; do
+    ! grep -qF "$1" "$PROJECT/src/test/packaging/procedures/$procedure.sh" || return 0
+  done
+  [ "${#procedures[@]}" = 0 ]
+}
+
 provide_previous_releases() {
-  provide_release 0.3.0 27bf61d7
-  provide_release 0.4.0 aca70610
+  mkdir "$WORK/previous"
+  ! is_needed 0.3.0 || provide_release 0.3.0 27bf61d7
+  ! is_needed 0.4.0 || provide_release 0.4.0 aca70610
+  ! is_needed 0.5.0 || provide_release 0.5.0 fe605821
 }
 
 export TMPDIR=$WORK

@@ -13,7 +13,8 @@ enum Release {
     FORMAT_2("51e1fd7"),
     V0_2("0f7ecdf"),
     V0_3("27bf61d7"),
-    V0_4("aca70610");
+    V0_4("aca70610"),
+    V0_5("fe605821");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 

@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.testing.CurrentStatus;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,8 +58,19 @@ final class RollingUpgradeIT {
         nodes.forEach(JarNode::stop);
     }
 
+    /** A class of its own, so that {@code .ci/gate-tests} can name it. */
+    @Nested
+    final class LastRelease {
+        @Test
+        void isUpgradedAndRolledBackWithBothStores() throws Exception {
+            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_5, Setup.BOTH);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(textBlock = """
+            V0_5, REDIS
+            V0_5, MYSQL
             V0_4, REDIS
             V0_4, MYSQL
             V0_4, BOTH
@@ -89,7 +103,9 @@ final class RollingUpgradeIT {
                         .as("the socket lock is still held")
                         .isTrue();
                 assertThat(succeeds(rival, "lock 0 report")).isFalse();
-                assertThat(node.get("/api/status").encode()).doesNotContain("\"kind\":\"config-mismatch");
+                assertThat(CurrentStatus.read(() -> node.get("/api/status").encode())
+                                .encode())
+                        .doesNotContain("\"kind\":\"config-mismatch");
             }
         }
         stopping = true;

@@ -51,7 +51,10 @@ final class StoredDataIT {
         "V0_3,BOTH",
         "V0_4,REDIS",
         "V0_4,MYSQL",
-        "V0_4,BOTH"
+        "V0_4,BOTH",
+        "V0_5,REDIS",
+        "V0_5,MYSQL",
+        "V0_5,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

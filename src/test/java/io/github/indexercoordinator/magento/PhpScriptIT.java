@@ -141,7 +141,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0f7ecdf", "27bf61d7"})
+    @ValueSource(strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821"})
     void workThatAnEarlierReleaseLeftInTheFlagTableIsCompleted(String release) throws Exception {
         restoreFlags(release);
         shop.change("grid_view", 2);
@@ -159,7 +159,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0f7ecdf", "27bf61d7"})
+    @ValueSource(strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821"})
     void theReportOfAnEarlierReleaseIsRead(String release) throws Exception {
         restoreFlags(release);
         SqlConnection session =
