@@ -5,7 +5,7 @@
 . src/build/test-times.sh
 
 logs=target/ci
-overall_limit=$((85 * 60))
+overall_limit=0 # seconds; set by .ci/run
 declare -A running=()
 
 # usage: start NAME MINUTES COMMAND…

@@ -6,3 +6,8 @@ test_times() {
     sed -n 's/^<testsuite .* name="io.github.indexercoordinator.\([^"]*\)" time="\([0-9.]*\).*/\2 \1/p' {} + |
     LC_ALL=C sort -rn
 }
+
+# Prints the times of the integration test classes in the format of src/build/.surefire-durations.
+test_order() {
+  test_times | LC_ALL=C awk '$2 ~ /IT$/ { printf "1,%d,io.github.indexercoordinator.%s,all\n", $1 * 1000, $2 }'
+}

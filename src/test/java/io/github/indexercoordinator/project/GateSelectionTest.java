@@ -1,0 +1,111 @@
+package io.github.indexercoordinator.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks which slow tests {@code .ci/run} selects without {@code --full}. */
+final class GateSelectionTest {
+    private static final String SLOW = "@Tag(\"slow\")\n";
+    private static final String QUIET = "@Tag(\"quiet\")\n";
+
+    private final ScratchProject project;
+
+    GateSelectionTest(@TempDir Path folder) {
+        project = new ScratchProject(folder);
+    }
+
+    /** Maven ignores a name that matches nothing, so a renamed test would silently leave the gate. */
+    @Test
+    void everyListedTestExists() throws Exception {
+        List<Path> sources;
+        try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
+            sources = files.toList();
+        }
+        assertThat(Files.readAllLines(Path.of(".ci/gate-tests")))
+                .filteredOn(line -> !line.isEmpty() && !line.startsWith("#"))
+                .isNotEmpty()
+                .allSatisfy(line -> {
+                    String[] names = line.split("[$]", -1);
+                    assertThat(sources)
+                            .filteredOn(file -> file.endsWith(names[0] + ".java"))
+                            .singleElement()
+                            .satisfies(file -> assertThat(file)
+                                    .content()
+                                    .containsPattern("class " + names[names.length - 1] + "\\b"));
+                });
+    }
+
+    @Test
+    void recentAndUncommittedTestsAreSelectedBySuite() throws Exception {
+        createRepository();
+        writeClass("OldIT", SLOW);
+        commitAt("01:00");
+        writeClass("RecentIT", SLOW);
+        writeClass("QuickIT", "");
+        writeClass("DeletedIT", SLOW);
+        commitAt("07:00");
+        writeClass("TimedIT", QUIET);
+        project.write("src/test/packaging/procedures/drain.sh", "");
+        project.output("rm src/test/java/DeletedIT.java");
+        commitAt("10:00");
+        writeClass("UncommittedTest", SLOW);
+
+        assertThat(changedTests(""))
+                .containsExactly("integration RecentIT", "procedure drain", "quiet TimedIT", "unit UncommittedTest");
+    }
+
+    @Test
+    void aPushSelectsAllOfItsCommits() throws Exception {
+        createRepository();
+        writeClass("OldIT", SLOW);
+        commitAt("01:00");
+        writeClass("PushedIT", SLOW);
+        commitAt("02:00");
+        commitAt("10:00");
+
+        assertThat(changedTests("HEAD~2")).containsExactly("integration PushedIT");
+        assertThat(changedTests("0".repeat(40))).isEmpty();
+    }
+
+    @Test
+    void subclassesInheritChangesAndTags() throws Exception {
+        createRepository();
+        project.write("src/test/java/Contract.java", "abstract class Contract {}");
+        project.write("src/test/java/SqlContract.java", SLOW + "abstract class SqlContract extends Contract {}");
+        project.write("src/test/java/MysqlIT.java", "final class MysqlIT extends SqlContract {}");
+        commitAt("01:00");
+        commitAt("10:00");
+
+        for (String changed : List.of("Contract", "MysqlIT")) {
+            project.output("git checkout -q . && echo >>src/test/java/" + changed + ".java");
+            assertThat(changedTests("")).as(changed).containsExactly("integration MysqlIT");
+        }
+    }
+
+    private void createRepository() throws Exception {
+        assumeTrue(project.shell("command -v git").exitCode() == 0, "needs git");
+        project.copyScript(".ci/changed-tests");
+        project.output("git init -q && git config user.name test && git config user.email test@example.com");
+    }
+
+    private void writeClass(String name, String tag) throws Exception {
+        project.write("src/test/java/" + name + ".java", tag + "final class " + name + " {}\n");
+    }
+
+    private void commitAt(String time) throws Exception {
+        project.output("git add -A && GIT_COMMITTER_DATE=2026-01-01T" + time + ":00Z git commit -qm x --allow-empty");
+    }
+
+    private List<String> changedTests(String since) throws Exception {
+        return project.output("CHANGED_SINCE=" + since + " .ci/changed-tests")
+                .lines()
+                .toList();
+    }
+}
