@@ -31,6 +31,11 @@ public record CapturedOutputs(SharedRecords records) implements History {
     /** Leaves room for the other fields of the record. */
     private static final int MAX_BYTES = 12_000;
 
+    /** Declaring the kind makes a node repair these records, although it may never read one. */
+    public CapturedOutputs {
+        records.validate(KIND, output -> output.getValue("runId") instanceof String);
+    }
+
     /** Stores the masked output of a run that has ended. */
     public Future<Void> put(Released end, OutputPart output) {
         String text = output.text();
