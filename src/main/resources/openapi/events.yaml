@@ -124,6 +124,7 @@ SkippedEvent:
       type: string
       description: held, duplicate, paused, disabled, draining, unavailable, given-up or not-eligible.
     intoRunMs: { type: [integer, "null"], format: int64 }
+    waitedMs: { type: integer, format: int64, description: "With `unavailable`, how long the trigger waited for the lock stores." }
 
 QueuedEvent:
   description: A trigger is waiting for a later run.

@@ -88,6 +88,7 @@ public sealed interface CoordinatorEvent {
      * @param remaining the time until the lock expires
      * @param store the lock store that reported the holder
      * @param intoRun how long the holder had been running
+     * @param waited how long an {@code unavailable} trigger had waited for the lock stores
      */
     record Skipped(
             String indexerId,
@@ -99,7 +100,8 @@ public sealed interface CoordinatorEvent {
             Optional<String> holderOwner,
             Optional<Duration> remaining,
             Optional<String> store,
-            Optional<Duration> intoRun)
+            Optional<Duration> intoRun,
+            Optional<Duration> waited)
             implements OfIndexer {
         @Override
         public String name() {

@@ -82,13 +82,15 @@ public record EventJson(String node) {
     }
 
     private static JsonObject skipped(Skipped skipped) {
-        return trigger(skipped.triggerId(), skipped.source())
+        JsonObject json = trigger(skipped.triggerId(), skipped.source())
                 .put("reason", skipped.reason().label())
                 .put("holder", skipped.holder().orElse(null))
                 .put("holderOwner", skipped.holderOwner().orElse(null))
                 .put("remainingMs", millis(skipped.remaining()))
                 .put("store", skipped.store().orElse(null))
                 .put("intoRunMs", millis(skipped.intoRun()));
+        skipped.waited().ifPresent(waited -> json.put("waitedMs", waited.toMillis()));
+        return json;
     }
 
     private static JsonObject queued(Queued queued) {

@@ -80,7 +80,8 @@ public final class EventReader {
                 optional("holderOwner"),
                 optionalDuration("remainingMs"),
                 optional("store"),
-                optionalDuration("intoRunMs"));
+                optionalDuration("intoRunMs"),
+                optionalDuration("waitedMs"));
     }
 
     private Queued queued(String job, Instant at) {

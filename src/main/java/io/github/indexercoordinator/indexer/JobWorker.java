@@ -115,7 +115,7 @@ public final class JobWorker {
         this.timers = timers;
         this.context = context;
         slots = resources.peers().slots();
-        triggers = new PendingTriggers(resources, this::events);
+        triggers = new PendingTriggers(resources, this::events, this::coveredBy);
         polls = new PollTimer(this::pollPolicy, this::race, timers, resources.clock(), resources.random());
         memory.waitFor(unreachableRuns);
         setup = setUp(job);
@@ -624,6 +624,10 @@ public final class JobWorker {
 
     private PollPolicy pollPolicy() {
         return new PollPolicy(setup.job().ttl(), setup.race().recoveryTime(), resources.receivesEvents());
+    }
+
+    private Optional<Holder> coveredBy(TriggerRequest trigger) {
+        return setup.race().coveredBy(trigger);
     }
 
     private RunEvents events() {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
@@ -34,15 +35,21 @@ final class PendingTriggers {
 
     private final RunResources resources;
     private final Supplier<RunEvents> events;
+    private final Function<TriggerRequest, Optional<Holder>> coveredBy;
     private final List<Pending> pending = new ArrayList<>();
 
     /** @param since when it arrived, by the boot clock */
     private record Pending(Trigger trigger, TriggerRequest request, Duration since, Consumer<JsonObject> reply) {}
 
-    /** @param events supplies the event factory for the job's current settings */
-    PendingTriggers(RunResources resources, Supplier<RunEvents> events) {
+    /**
+     * @param events supplies the event factory for the job's current settings
+     * @param coveredBy the holder whose run covered a trigger in an earlier attempt to decide it
+     */
+    PendingTriggers(
+            RunResources resources, Supplier<RunEvents> events, Function<TriggerRequest, Optional<Holder>> coveredBy) {
         this.resources = resources;
         this.events = events;
+        this.coveredBy = coveredBy;
     }
 
     void add(Trigger trigger, IndexerSettings job, Consumer<JsonObject> reply) {
@@ -139,15 +146,25 @@ final class PendingTriggers {
 
     /** Skips a trigger that was never added. */
     void reject(Trigger trigger, SkipReason reason, Consumer<JsonObject> reply) {
-        skip(trigger, reason, Optional.empty(), reply);
+        skip(trigger, events.get().skipped(trigger, reason, Optional.empty(), Optional.empty()), reply);
     }
 
+    /** A trigger that met a run in progress is no duplicate, even if that run has ended during the race. */
     private void skip(Pending next, SkipReason reason, Optional<Holder> holder) {
-        skip(next.trigger(), reason, holder, next.reply());
+        Optional<Holder> earlier = reason == SkipReason.DUPLICATE ? coveredBy.apply(next.request()) : Optional.empty();
+        Optional<Duration> waited = reason == SkipReason.UNAVAILABLE
+                ? Optional.of(resources.clock().now().minus(next.since()))
+                : Optional.empty();
+        CoordinatorEvent skipped = events.get()
+                .skipped(
+                        next.trigger(),
+                        earlier.isPresent() ? SkipReason.HELD : reason,
+                        earlier.or(() -> holder),
+                        waited);
+        skip(next.trigger(), skipped, next.reply());
     }
 
-    private void skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Consumer<JsonObject> reply) {
-        CoordinatorEvent skipped = events.get().skipped(trigger, reason, holder);
+    private void skip(Trigger trigger, CoordinatorEvent skipped, Consumer<JsonObject> reply) {
         if (trigger.followUp().isPresent()) {
             // Nothing was dropped: either another node's copy was accepted, or the follow-up is sent again.
             reply.accept(resources.json().write(skipped));

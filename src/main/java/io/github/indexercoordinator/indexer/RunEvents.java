@@ -85,7 +85,7 @@ public final class RunEvents implements LockTerms.EventFactory {
         return new CoordinatorEvent.LockLost(indexer, now(), run.identity(locks, stores), label(how));
     }
 
-    CoordinatorEvent skipped(Trigger trigger, SkipReason reason, Optional<Holder> holder) {
+    CoordinatorEvent skipped(Trigger trigger, SkipReason reason, Optional<Holder> holder, Optional<Duration> waited) {
         return new CoordinatorEvent.Skipped(
                 indexer,
                 now(),
@@ -96,7 +96,8 @@ public final class RunEvents implements LockTerms.EventFactory {
                 holder.map(Holder::ownerToken),
                 holder.flatMap(Holder::remainingTtl),
                 holder.map(Holder::store),
-                holder.flatMap(Holder::runningFor));
+                holder.flatMap(Holder::runningFor),
+                waited);
     }
 
     /** @param since a completed run with this fence or a larger one is the one that is waited for */

@@ -100,6 +100,7 @@ final class Attempt {
         if (needsAnotherRead(answer, reading)) {
             return retry();
         }
+        race.covered().record(triggers, answer, obstacles);
         if (!reliesOnFreeLock(answer, locks)) {
             race.recovery().reset();
             return write(answer, reading);

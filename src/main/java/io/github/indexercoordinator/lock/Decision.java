@@ -133,7 +133,8 @@ public final class Decision {
         if (unsettled.isPresent()) {
             unsettled = Optional.of(PartialRuns.orWhole(ledger, unsettled.get(), whole));
         }
-        Ledger informed = TriggerIds.add(acceptFollowUps(ledger, triggers), ids, locks.clockMicros());
+        Ledger marked = running ? SkippedIds.mark(ledger, ids, locks.clockMicros()) : ledger;
+        Ledger informed = TriggerIds.add(acceptFollowUps(marked, triggers), ids, locks.clockMicros());
         Kind kind = kind(informed, need, running, locks, token);
         Ledger next =
                 switch (kind) {

@@ -172,6 +172,11 @@ public record LockStatus(
         return want != null && want <= ledger.settledFence();
     }
 
+    /** Whether the trigger with this id was skipped during another trigger's run, whose outcome is not its own. */
+    public boolean wasSkipped(String triggerId) {
+        return SkippedIds.contains(ledger, TriggerRequest.key(triggerId));
+    }
+
     /** Who cancelled the trigger with this id. It then counts as {@link #isSettled} without a completed run. */
     public Optional<String> cancelledBy(String triggerId) {
         return Optional.ofNullable(ledger.triggerIds().get(TriggerRequest.key(triggerId)))

@@ -56,6 +56,7 @@ public final class Race {
             LedgerMemory memory,
             Rule rule,
             Claim claim,
+            CoveredTriggers covered,
             LedgerReader ledgers,
             DataLossRecovery recovery,
             BootClock clock,
@@ -83,6 +84,7 @@ public final class Race {
                 memory,
                 rule,
                 new Claim(terms, tokens, timers),
+                new CoveredTriggers(),
                 new LedgerReader(terms.names().get(0), stores, memory),
                 new DataLossRecovery(terms, stores, memory),
                 clock,
@@ -177,6 +179,11 @@ public final class Race {
                 .log("a lock store rejects every write as a conflict;"
                         + " check that reads and writes reach the same server");
         return Future.succeededFuture(new RaceOutcome.Unavailable(terms.heartbeat()));
+    }
+
+    /** Who held the lock when an attempt first found this trigger of the last race covered; empty if none did. */
+    public Optional<Holder> coveredBy(TriggerRequest trigger) {
+        return context.covered().holderFor(trigger);
     }
 
     /** Whether the last race ended undecided, so that some stores may hold its locks although no run started. */

@@ -29,26 +29,6 @@ final class CheckerTest {
     }
 
     @Test
-    void duplicateIsCoveredOnlyUntilTheReleaseAndOnlyIfTheJobSkips() {
-        Checker checker = new Checker(
-                List.of(run(Job.STOCK, 1, 9, "end"), run(Job.GRID, 2, 9, "end")),
-                List.of(
-                        "ts=1970-01-01T00:00:02.000Z level=info msg=released indexer=stock run=run1 fence=1",
-                        "ts=1970-01-01T00:00:02.000Z level=info msg=released indexer=grid run=run2 fence=2",
-                        "msg=skipped indexer=stock triggerId=before reason=duplicate",
-                        "msg=skipped indexer=stock triggerId=after reason=duplicate",
-                        "msg=skipped indexer=grid triggerId=queued reason=duplicate"));
-
-        assertThat(checker.lostTriggers(List.of(new Accepted(Job.STOCK, "before", 1_900_000))))
-                .isEmpty();
-        assertThat(checker.lostTriggers(List.of(
-                        new Accepted(Job.STOCK, "after", 2_100_000),
-                        new Accepted(Job.STOCK, "unanswered", 1_900_000),
-                        new Accepted(Job.GRID, "queued", 1_900_000))))
-                .hasSize(3);
-    }
-
-    @Test
     void fleetWithoutRunsFails() {
         assertThat(checker().noProgress()).isPresent();
         assertThat(checker().lostSlots(1, 130_000_000)).hasSize(2);

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pauses, data losses and killed child processes do not lose work silently on a real node. */
 @Tag("slow")
@@ -34,6 +36,23 @@ final class LostWorkIT extends InstalledFleetSite {
         fleet.run("backup", "by-hand");
         pollSlowly("the run makes up for it", () -> fleet.problems().isEmpty());
         assertThat(fleet.notifications()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "BOTH"})
+    void skippedIdNeverGetsTheOutcomeOfTheRunThatCoveredIt(Setup setup) throws Exception {
+        fleet.define("backup", "");
+        fleet.start(setup, 1);
+        fleet.startLongRun("backup", "cause");
+        assertThat(fleet.trigger("backup", "late").getString("reason")).isEqualTo("held");
+        fleet.finishRun("backup");
+        fleet.awaitDone("backup", "cause");
+
+        assertThat(fleet.command("trigger -q --wait --id=cause backup").awaitExit(0))
+                .isEmpty();
+        assertThat(fleet.command("trigger --wait --id=late backup").awaitExit(75))
+                .contains("backup: skipped: another run has covered this trigger")
+                .doesNotContain("succeeded");
     }
 
     @Test

@@ -64,6 +64,7 @@ class EventJsonTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
 
         JsonObject written = json.write(nobodyKnown);

@@ -46,7 +46,8 @@ public final class SampleEvents {
                 Optional.of(holderOwner),
                 Optional.of(Duration.ofMillis(41_500)),
                 Optional.of("redis"),
-                Optional.of(Duration.ofSeconds(18)));
+                Optional.of(Duration.ofSeconds(18)),
+                Optional.empty());
     }
 
     public static Skipped skipped() {

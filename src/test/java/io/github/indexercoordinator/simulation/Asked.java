@@ -19,6 +19,8 @@ final class Asked {
     boolean excused;
 
     boolean revokedRunHeldLock;
+    /** How many copies the nodes have received. */
+    int deliveries;
 
     Asked(String indexer, @Nullable String id) {
         this.indexer = indexer;

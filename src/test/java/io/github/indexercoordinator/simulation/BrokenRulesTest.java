@@ -56,6 +56,7 @@ final class BrokenRulesTest {
                 "only a run that begins after a trigger will do ~ lock.Decision ~ received <= fence && fence <= locks.clockMicros() ~ fence > 0 ~ redis,queue",
                 "a fencing token is not in the future ~ lock.Decision ~ Math.min(received, locks.earliestClockMicros()) ~ received ~ redis+mysql,queue,calm,instant",
                 "a guessed clock settles no trigger ~ lock.Attempt ~ answer.perTrigger().contains(Kind.SETTLED) ~ false ~ redis,queue,calm,instant",
+                "a skipped trigger is no duplicate of itself ~ lock.CoveredTriggers ~ obstacles.indexerTaken() ~ false ~ redis+mysql,calm,instant",
                 "only a recent reply predicts a store's clock ~ lock.LedgerMemory ~ Duration.ofSeconds(1) ~ Duration.ofMinutes(5) ~ redis,queue,calm,instant",
                 "a fence is larger than all before ~ lock.Decision ~ Math.max(last.fence() + 1, need) ~ 0 ~ mysql,queue,jump",
                 "a living holder is given time when all have forgotten ~ lock.DataLossRecovery ~ left.compareTo(Duration.ZERO) > 0 ~ false ~ redis,queue,flush",

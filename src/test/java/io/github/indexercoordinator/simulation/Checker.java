@@ -76,6 +76,12 @@ final class Checker {
             world.tell("DUPLICATE without a run: %s", String.valueOf(asked.id));
             findings.note("FAULT trigger settled by a run that started before it");
         }
+        boolean hasLaterRun =
+                commands.stream().anyMatch(run -> run.indexer.equals(asked.indexer) && run.startedAt >= asked.at);
+        if (fleet.instant() && faults == 0 && asked.deliveries == 1 && !hasLaterRun) {
+            world.tell("DUPLICATE for a new id: %s", String.valueOf(asked.id));
+            findings.note("FAULT new id called a duplicate of a run that started before it");
+        }
     }
 
     // ---- at the start of a command

@@ -473,6 +473,7 @@ final class Node {
 
     void trigger(Asked asked, boolean broadcast) {
         Trigger trigger = new Trigger(asked.indexer, Optional.ofNullable(asked.id), "test", broadcast);
+        asked.deliveries++;
         indexer(asked.indexer).trigger(trigger, decision -> {
             asked.answered(id, decision);
             if (SkipReason.DUPLICATE.label().equals(decision.getString("reason"))) {

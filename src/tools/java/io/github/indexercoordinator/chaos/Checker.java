@@ -24,7 +24,6 @@ record Checker(List<RunSeen> runs, List<String> log) {
     private static final String FREED_EARLY = "freed the locks of a run that died with this node's previous process";
     private static final Pattern REFUSED = skipped("unavailable|draining|given-up|not-eligible");
     private static final Pattern HELD = skipped("held");
-    private static final Pattern DUPLICATE = skipped("duplicate");
 
     private static Pattern skipped(String reasons) {
         return Pattern.compile("msg=skipped .*triggerId=(\\S+) .*reason=(" + reasons + ")\\b");
@@ -81,13 +80,10 @@ record Checker(List<RunSeen> runs, List<String> log) {
     List<String> lostTriggers(List<Accepted> accepted) {
         Set<String> refused = triggerIds(REFUSED);
         Set<String> held = triggerIds(HELD);
-        Set<String> duplicates = triggerIds(DUPLICATE);
         return accepted.stream()
                 .filter(trigger -> !refused.contains(trigger.id()))
                 .filter(trigger -> runsOf(trigger.job()).noneMatch(run -> answers(run, trigger)))
-                .filter(trigger ->
-                        !(held.contains(trigger.id()) && coveringRun(trigger).isPresent()))
-                .filter(trigger -> !(duplicates.contains(trigger.id()) && sentBeforeRelease(trigger)))
+                .filter(trigger -> !(held.contains(trigger.id()) && skippedDuringRelease(trigger)))
                 .filter(trigger -> !givenUpSince(trigger.job(), trigger.at()))
                 .map(trigger -> "accepted but never run: " + trigger)
                 .distinct()
@@ -100,18 +96,11 @@ record Checker(List<RunSeen> runs, List<String> log) {
     }
 
     /** With whenBusy: skip, a finished run covers triggers until its lock is released, which a fault can delay. */
-    private Optional<RunSeen> coveringRun(Accepted trigger) {
-        return newest(runsOf(trigger.job()).filter(run -> run.start() < trigger.at()))
-                .filter(run -> run.completed() && !trigger.job().queues());
-    }
-
-    /** If one store records the covered id and another the release, the node decides again and finds the id settled. */
-    private boolean sentBeforeRelease(Accepted trigger) {
-        return coveringRun(trigger).stream()
-                .flatMap(run -> log.stream().filter(line -> line.contains(" run=" + run.id() + " ")))
-                .filter(line -> line.contains(" msg=released "))
-                .map(line -> Instant.parse(line.substring("ts=".length(), line.indexOf(' '))))
-                .anyMatch(released -> released.toEpochMilli() >= trigger.at() / 1000);
+    private boolean skippedDuringRelease(Accepted trigger) {
+        return !trigger.job().queues()
+                && newest(runsOf(trigger.job()).filter(run -> run.start() < trigger.at()))
+                        .filter(RunSeen::completed)
+                        .isPresent();
     }
 
     /** The retry or dependent run that the newest import still needs. */

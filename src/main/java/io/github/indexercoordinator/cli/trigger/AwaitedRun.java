@@ -20,6 +20,9 @@ final class AwaitedRun {
     /** Whether a newer trigger replaced a retry. The retries of that trigger are not followed. */
     private boolean superseded;
 
+    /** The fence of the run during which the trigger was skipped. Only its repeat can answer the trigger. */
+    private long skippedDuring;
+
     private @Nullable ObservedRun current;
 
     AwaitedRun(String triggerId) {
@@ -33,6 +36,10 @@ final class AwaitedRun {
     void queued(long fence) {
         wants(fence);
         queued = true;
+    }
+
+    void skippedDuring(long fence) {
+        skippedDuring = fence;
     }
 
     /** Whether the trigger is known to have a run of its own, now or later. */
@@ -52,6 +59,9 @@ final class AwaitedRun {
     }
 
     private boolean advances(ObservedRun run) {
+        if (skippedDuring > 0 && run.fence() == skippedDuring) {
+            return false;
+        }
         if (current != null && run.fence() == current.fence()) {
             return run.stage().compareTo(current.stage()) > 0;
         }

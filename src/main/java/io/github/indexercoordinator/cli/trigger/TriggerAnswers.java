@@ -106,8 +106,9 @@ final class TriggerAnswers {
         return skips.values().stream()
                 .filter(skipped -> among.test(skipped.reason()))
                 .max(Comparator.comparingInt(skipped -> switch (skipped.reason()) {
-                    case DUPLICATE, GIVEN_UP -> 3;
-                    case HELD, UNAVAILABLE -> 2;
+                    // A slower node finds the id that a faster one has skipped, and calls it a duplicate.
+                    case HELD, GIVEN_UP -> 3;
+                    case DUPLICATE, UNAVAILABLE -> 2;
                     case PAUSED, DISABLED, DRAINING -> 1;
                     case NOT_ELIGIBLE -> 0;
                 }));

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param wanted the smallest fence of a run that answers the trigger; empty if the ledger does not know the trigger,
  *     or if it was read through a node
  * @param done whether such a run has completed
+ * @param skipped whether the trigger was skipped during another trigger's run
  * @param cancelledBy the operator who cancelled the trigger, which also makes it done
  * @param retryPending whether the job's last failure is not final yet
  * @param lost whether the ledger has neither the trigger nor a pending run that would answer it
@@ -34,6 +35,7 @@ record TriggerState(
         boolean locked,
         Optional<Long> wanted,
         boolean done,
+        boolean skipped,
         Optional<String> cancelledBy,
         boolean retryPending,
         boolean lost) {
@@ -60,6 +62,7 @@ record TriggerState(
                 status.holder().isPresent(),
                 wanted,
                 wanted.isPresent() && status.isSettled(triggerId),
+                wanted.isPresent() && status.wasSkipped(triggerId),
                 wanted.flatMap(known -> status.cancelledBy(triggerId)),
                 retryPending,
                 wanted.isEmpty() && !ledger.hasPendingRun());
@@ -115,6 +118,7 @@ record TriggerState(
                 status.getBoolean("held"),
                 Optional.empty(),
                 done,
+                Boolean.TRUE.equals(status.getValue("skipped")),
                 Optional.ofNullable(status.getString("cancelledBy")),
                 retryPending,
                 lost);

@@ -39,6 +39,9 @@ final class TriggerWait {
     /** A node's refusal, without its advice for HTTP clients. Released nodes send the cause only as text. */
     private static final Pattern NOT_STARTED = Pattern.compile("The job was not started: (.+?)\\.(?: See /api|$)");
 
+    private static final Verdict COVERED =
+            Verdict.result(ExitCode.HELD, "skipped: another run has covered this trigger");
+
     /** The fleet, as far as this trigger and job are concerned. */
     interface Source {
         /** Reads the ledger; fails if it is unreachable. */
@@ -218,7 +221,10 @@ final class TriggerWait {
 
     private Future<Void> learn(TriggerState state) {
         stored |= state.accepted();
-        boolean skipped = answers.skip().isPresent() && !run.following();
+        if (state.skipped()) {
+            state.wanted().ifPresent(run::skippedDuring);
+        }
+        boolean skipped = skip(Optional.of(state)).isPresent() && !run.following();
         if (!skipped) {
             state.wanted().ifPresent(state.done() ? run::wants : run::queued);
         }
@@ -278,11 +284,14 @@ final class TriggerWait {
                     "cancelled by " + state.get().cancelledBy().get()));
         } else if (run.following()) {
             state.ifPresentOrElse(this::evaluateRun, () -> lastProgress = clock.now());
-        } else if (answers.skip().isPresent()) {
+        } else if (skip(state).isPresent()) {
             // The node that won the race for this trigger may not have answered yet.
             if (answers.complete() || silentFor(POLL_INTERVAL)) {
-                answers.skip().ifPresent(this::decide);
+                skip(state).ifPresent(this::decide);
             }
+        } else if (state.isPresent() && !stored) {
+            // A node stores no id whose run had both started and ended by the time of its decision.
+            decide(COVERED);
         } else if (state.isPresent()) {
             decide(
                     Verdict.result(
@@ -293,6 +302,11 @@ final class TriggerWait {
                     ExitCode.UNAVAILABLE,
                     "this trigger has already run, but no lock store is available to read the outcome"));
         }
+    }
+
+    /** The ledger shows a skip whose event was lost, or that an earlier call with this id received. */
+    private Optional<Verdict> skip(Optional<TriggerState> state) {
+        return answers.skip().or(() -> state.filter(TriggerState::skipped).map(skipped -> COVERED));
     }
 
     private void evaluateUnconfirmed(Optional<TriggerState> state) {

@@ -77,6 +77,7 @@ public final class IndexerRoutes implements HttpRoutes {
                 .map(status -> {
                     JsonObject json = LockJson.write(status);
                     triggerId.ifPresent(id -> json.put("done", status.isSettled(id))
+                            .put("skipped", status.wasSkipped(id))
                             .put("cancelledBy", status.cancelledBy(id).orElse(null)));
                     return json;
                 })

@@ -193,6 +193,22 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
+    void oneNodesSkipOutweighsAnotherNodesDuplicate() {
+        wait.published(2);
+        receive(skipped("held"));
+        ledger(run(FENCE, "other", Stage.FINAL, "succeeded"));
+        receive(skipped("duplicate").put("node", "web2"));
+        assertThat(code()).isEqualTo(ExitCode.HELD);
+    }
+
+    @Test
+    void duplicateWhoseIdWasNeverStoredIsASkip() {
+        wait.published(1);
+        receive(skipped("duplicate"));
+        assertThat(code()).isEqualTo(ExitCode.HELD);
+    }
+
+    @Test
     void secondCallerOfASlotFollowsItsRun() {
         ledger(run(FENCE, ID, Stage.RUNNING, ""));
         wait.published(1);
@@ -339,7 +355,15 @@ final class TriggerWaitTest implements TriggerWait.Source {
     private static TriggerState stateOf(
             Optional<ObservedRun> last, boolean locked, Optional<Long> wanted, boolean done, boolean retryPending) {
         return new TriggerState(
-                last, Optional.empty(), locked, wanted, done, Optional.empty(), retryPending, /* lost= */ false);
+                last,
+                Optional.empty(),
+                locked,
+                wanted,
+                done,
+                /* skipped= */ false,
+                Optional.empty(),
+                retryPending,
+                /* lost= */ false);
     }
 
     private static ObservedRun run(long fence, String id, Stage stage, String outcome) {

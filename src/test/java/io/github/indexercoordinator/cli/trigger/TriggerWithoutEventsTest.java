@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code trigger --wait} against real ledgers and no history, as with MySQL alone when another node runs the job. */
 final class TriggerWithoutEventsTest implements TriggerWait.Source {
@@ -144,9 +145,96 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
         assertThat(code.result()).isEqualTo(ExitCode.UNAVAILABLE);
     }
 
-    private Future<ExitCode> triggerAndWait() {
+    @Test
+    void newIdStaysSkippedIfTheRunEndsBeforeTheNodeDecidesAgain() throws Exception {
+        startAnotherRun();
+        fleet.store().answersLost = true;
+        Future<ExitCode> code = triggerAndWait();
+        fleet.store().answersLost = false;
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(5);
+
+        assertThat(fleet.published("skipped", "reason")).containsExactly("held");
+        assertThat(fleet.published("skipped", "holder")).containsExactly("web2");
+        assertThat(code.result()).isEqualTo(ExitCode.HELD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resentIdThatWasSkippedGetsNoOtherRunsOutcome(boolean laterRun) throws Exception {
+        startAnotherRun();
+        assertThat(triggerAndWait().result()).isEqualTo(ExitCode.HELD);
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(1);
+        if (laterRun) {
+            fleet.trigger("web2", "a", "later");
+            fleet.exit(1, 0);
+        }
+
+        assertThat(triggerAndWait().result()).isEqualTo(ExitCode.HELD);
+    }
+
+    @Test
+    void skipIsReadFromTheLedgerIfItsEventIsLost() throws Exception {
+        startAnotherRun();
+        TriggerWait wait = newWait();
+        wait.published(1);
+        fleet.trigger("web1", "a", ID);
+        fleet.advanceSeconds(3);
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(3);
+
+        assertThat(wait.verdict().result().exitCode()).isEqualTo(ExitCode.HELD);
+    }
+
+    @Test
+    void resentIdLearnsItsOwnOutcomeAlthoughItsRunSkippedOthers() throws Exception {
+        fleet.start("indexers: { a: {} }", "web1");
+        fleet.trigger("web1", "a", ID);
+        fleet.advanceSeconds(1);
+        fleet.trigger("web1", "a", ID);
+        fleet.trigger("web1", "a", "other");
+        fleet.exit(0, 1);
+        fleet.advanceSeconds(1);
+        fleet.trigger("web1", "a", "later");
+
+        assertThat(triggerAndWait().result()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    @Test
+    void skippedIdThatIsQueuedForTheRepeatOfADeadRunFollowsOnlyThatRepeat() throws Exception {
+        fleet.start("indexers: { a: {} }", "web2");
+        fleet.trigger("web2", "a", "earlier");
+        fleet.advanceSeconds(1);
+        fleet.trigger("web2", "a", ID);
+        fleet.kill("web2");
+        fleet.advanceSeconds(120);
+        fleet.start("indexers: { a: {} }", "web1");
+        assertThat(fleet.job("web1", "a").drain().succeeded()).isTrue();
+        Future<ExitCode> code = triggerAndWait();
+        fleet.advanceSeconds(60);
+        assertThat(code.result()).isNull();
+        fleet.start("indexers: { a: {} }", "web2");
+        fleet.advanceSeconds(60);
+        fleet.exit(1, 1);
+        fleet.advanceSeconds(3);
+
+        assertThat(code.result()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    private void startAnotherRun() throws Exception {
+        fleet.start("indexers: { a: {} }", "web1", "web2");
+        fleet.trigger("web2", "a", "earlier");
+        fleet.advanceSeconds(1);
+    }
+
+    private TriggerWait newWait() {
         TriggerRequest request = new TriggerRequest(List.of("a"), ID, Optional.of(DAY));
-        TriggerWait wait = new TriggerWait("a", request, this, fleet.time(), fleet.time(), event -> {});
+        return new TriggerWait("a", request, this, fleet.time(), fleet.time(), event -> {});
+    }
+
+    private Future<ExitCode> triggerAndWait() {
+        TriggerWait wait = newWait();
         wait.askNode("no Redis");
         return wait.verdict().map(Verdict::exitCode);
     }
