@@ -6,10 +6,14 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.indexer.Canceller;
 import io.github.indexercoordinator.indexer.Revoker;
+import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.poll.FleetReader;
+import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.github.indexercoordinator.monitor.status.ActionText;
 import io.github.indexercoordinator.store.StoreConnections;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -17,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cancel",
         description = {
-            "Stops a job's current run, and drops its queued trigger and its pending retry.",
+            "Stops a job's current run, and drops its queued trigger, its pending retry and a missed run.",
             "The lock becomes free when the run's processes have exited. Later triggers run as usual; use pause to prevent that."
         })
 final class CancelCommand extends Subcommand implements Callable<Integer> {
@@ -43,7 +47,13 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
                         servers.stores().operations(),
                         new EventJson(configuration.node()),
                         InstantSource.system());
-                return new Canceller(servers.stores().operations(), revoker).cancel(name, Operator.of(configuration));
+                Canceller.Outages outages =
+                        cancelled -> new FleetReader(configuration, FleetSources.of(servers.stores()))
+                                .read(Stream.ofNullable(configuration.indexers().get(cancelled))
+                                        .toList())
+                                .map(fleet -> MissedRunRule.hasMissedRunInOutage(cancelled, fleet));
+                return new Canceller(servers.stores().operations(), revoker, outages)
+                        .cancel(name, Operator.of(configuration));
             });
             result.unavailable()
                     .forEach(

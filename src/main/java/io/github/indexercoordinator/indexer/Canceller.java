@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -13,10 +14,17 @@ import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Optional;
 
-/** Cancels a job's work: its current run, its queued trigger and its planned retry. Thread-safe. */
-public record Canceller(LockOperations locks, Revoker revoker) {
+/** Cancels a job's work: its current run, its queued trigger, its planned retry and a missed run. Thread-safe. */
+public record Canceller(LockOperations locks, Revoker revoker, Outages outages) {
     /** A run can end, and its successor start, between the steps. */
     private static final int MAX_ATTEMPTS = 3;
+
+    /** Knows the triggers that a store outage has dropped, which no ledger shows. */
+    @FunctionalInterface
+    public interface Outages {
+        /** Whether the job has missed a run that nothing has made up for. */
+        Future<Boolean> hasMissedRun(String job);
+    }
 
     /**
      * What was cancelled.
@@ -31,7 +39,12 @@ public record Canceller(LockOperations locks, Revoker revoker) {
             boolean droppedRetry,
             boolean dismissedMissedRun,
             Optional<Holder> otherHolder,
-            Map<String, String> unavailable) {}
+            Map<String, String> unavailable) {
+        private Result withDismissedRun() {
+            return new Result(
+                    stopped, droppedTrigger, droppedRetry, /* dismissedMissedRun= */ true, otherHolder, unavailable);
+        }
+    }
 
     /**
      * Fails if no store responds, or if the lock keeps changing hands.
@@ -40,7 +53,21 @@ public record Canceller(LockOperations locks, Revoker revoker) {
      */
     public Future<Result> cancel(String job, String by) {
         // Pending work is dropped first, so that it cannot start when the current run has stopped.
-        return locks.dropPending(job, by).compose(dropped -> stopRun(dropped, by, MAX_ATTEMPTS));
+        return locks.dropPending(job, by)
+                .compose(dropped ->
+                        stopRun(dropped, by, MAX_ATTEMPTS).compose(result -> dismissOutage(dropped, result)));
+    }
+
+    /** A dismissal restarts the count for {@code overdue}, so it is stored only if a run was missed. */
+    private Future<Result> dismissOutage(Changed dropped, Result result) {
+        LockStatus before = dropped.before();
+        if (!Cancellation.lastTime(dropped.ledger()).equals(Cancellation.lastTime(before.ledger()))) {
+            return Future.succeededFuture(result); // Dropping the pending work has dismissed it too.
+        }
+        return outages.hasMissedRun(before.name())
+                .compose(missed -> missed
+                        ? locks.dismissMissedRuns(before.name()).map(result.withDismissedRun())
+                        : Future.succeededFuture(result));
     }
 
     private Future<Result> stopRun(Changed dropped, String by, int attemptsLeft) {

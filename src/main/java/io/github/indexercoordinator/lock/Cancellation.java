@@ -39,8 +39,13 @@ public record Cancellation(long aboveFence, String by) {
         return pending
                         || DroppedTrigger.outstanding(ledger).isPresent()
                         || WaitingCalls.outstanding(ledger).isPresent()
-                ? settled.withNewest(TIME, clock, Instant.ofEpochMilli(clock / 1000))
+                ? dismissMissedRuns(settled, clock)
                 : ledger;
+    }
+
+    /** The runs that were due until this time in µs are no longer expected. */
+    static Ledger dismissMissedRuns(Ledger ledger, long clock) {
+        return ledger.withNewest(TIME, clock, Instant.ofEpochMilli(clock / 1000));
     }
 
     /** Who cancelled the trigger that wanted this fencing token. */

@@ -193,6 +193,11 @@ public record LockOperations(LockStores stores) {
         });
     }
 
+    /** Records that the job's runs that were due until now are no longer expected. */
+    public Future<Changed> dismissMissedRuns(String job) {
+        return change(job, status -> Cancellation.dismissMissedRuns(status.ledger(), status.clockMicros()));
+    }
+
     /** Writes back what the stores have lost of a ledger. */
     public Future<Changed> restore(String name, Ledger known) {
         return change(name, status -> known);

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.indexer.Revoker;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.Silences;
 import io.github.indexercoordinator.monitor.metrics.NodeRegistry;
+import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.github.indexercoordinator.monitor.status.ViewBacklog;
 import io.github.indexercoordinator.node.http.CancelRoutes;
 import io.github.indexercoordinator.node.http.ContentionRoutes;
@@ -50,6 +51,10 @@ final class HttpApi {
         Revoker revoker = new Revoker(live, locks, node.json, wallClock);
         Function<String, JsonObject> jobSettings = job -> SettingsJson.write(live.current(), job, wallClock.instant())
                 .mergeIn(node.magento.backlog(job).map(ViewBacklog::json).orElseGet(JsonObject::new));
+        Canceller.Outages outages = job -> node.fleet
+                .monitor()
+                .refresh(vertx.getOrCreateContext())
+                .map(fleet -> MissedRunRule.hasMissedRunInOutage(job, fleet.snapshot()));
         return new HttpVerticle(
                 configuration.http(),
                 token,
@@ -75,7 +80,7 @@ final class HttpApi {
                         new PauseRoutes(jobs, live::jobs, locks, node.stores.redis()::askNodesToReread),
                         new SilenceRoutes(new Silences(node.stores.records()), node.fleet.monitor()),
                         new LockRoutes(jobs, locks, revoker, node.events),
-                        new CancelRoutes(jobs, new Canceller(locks, revoker), node.events),
+                        new CancelRoutes(jobs, new Canceller(locks, revoker, outages), node.events),
                         new HistoryRoutes(history.fleet(), wallClock),
                         new ContentionRoutes(
                                 vertx,

@@ -38,6 +38,31 @@ final class LostWorkIT extends InstalledFleetSite {
         assertThat(fleet.notifications()).isEmpty();
     }
 
+    @Test
+    void cancelDismissesARunThatAnOutageDropped() throws Exception {
+        fleet.define("backup", "");
+        fleet.define("feed", "");
+        fleet.start(Setup.REDIS, 1);
+        RedisProcess redis = fleet.stores.redisServer();
+        redis.kill();
+        for (String job : List.of("backup", "feed")) {
+            assertThat(fleet.node(1).http("POST", "/api/triggers/" + job).statusCode())
+                    .isEqualTo(503);
+        }
+        assertThat(redis.start().ask("PING")).isEqualTo("PONG");
+        pollSlowly(
+                "the missed runs are shown",
+                () -> fleet.problems().equals(List.of("missed-run backup", "missed-run feed")));
+
+        assertThat(fleet.operate("cancel", "backup")).isEqualTo("backup: dismissed the missed run\n");
+        assertThat(fleet.node(1)
+                        .httpWithToken("POST", "/api/cancellations/feed")
+                        .body())
+                .contains("feed: dismissed the missed run");
+
+        pollSlowly("both are dismissed", () -> fleet.problems().isEmpty());
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"MEMORY", "BOTH"})
     void skippedIdNeverGetsTheOutcomeOfTheRunThatCoveredIt(Setup setup) throws Exception {

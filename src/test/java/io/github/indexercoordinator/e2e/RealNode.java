@@ -62,7 +62,16 @@ record RealNode(String name, CoordinatorProcess process, int port) {
     }
 
     HttpResponse<String> http(String method, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        return send(HttpRequest.newBuilder(), method, path);
+    }
+
+    HttpResponse<String> httpWithToken(String method, String path) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder().header("Authorization", "Bearer not-a-secret"), method, path);
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder builder, String method, String path)
+            throws IOException, InterruptedException {
+        HttpRequest request = builder.uri(URI.create("http://127.0.0.1:" + port + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(Duration.ofSeconds(30))
                 .build();

@@ -136,7 +136,8 @@ public final class ObservedFleet {
 
     @CanIgnoreReturnValue
     public Canceller.Result cancel(String job) {
-        return Eventually.answer(new Canceller(fleet.operations(), revoker()).cancel(job, "ops"));
+        Canceller.Outages outages = monitors.values().iterator().next()::hasMissedRun;
+        return Eventually.answer(new Canceller(fleet.operations(), revoker(), outages).cancel(job, "ops"));
     }
 
     private Revoker revoker() {

@@ -68,6 +68,7 @@ public final class VirtualFleet {
     private final Map<String, VirtualNode> nodes = new LinkedHashMap<>();
     private final AtomicInteger tokens = new AtomicInteger();
     private final Random random = new Random(1);
+    private final Map<String, Consumer<CoordinatorEvent>> listeners = new LinkedHashMap<>();
     private final Path folder;
     private final Installations installations;
     private final Function<Configuration, RunPlans> plans;
@@ -159,6 +160,11 @@ public final class VirtualFleet {
     /** Calls this for each command that starts from now on. */
     public void onStart(Consumer<ScriptedLauncher.Command> work) {
         launcher.working(work);
+    }
+
+    /** Passes the events of the node with this name to the listener, which replaces an earlier one. */
+    void onEvent(String node, Consumer<CoordinatorEvent> listener) {
+        listeners.put(node, listener);
     }
 
     /** The command at this index of {@link #runs()}. */
@@ -272,6 +278,7 @@ public final class VirtualFleet {
                     (event, publishedByStore) -> {
                         if (!(event instanceof CoordinatorEvent.Heartbeat)) {
                             events.add(json.write(event));
+                            listeners.getOrDefault(node, unheard -> {}).accept(event);
                         }
                     },
                     json,

@@ -2,6 +2,8 @@ package io.github.indexercoordinator.testing;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
+import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.LocalProblems;
@@ -10,6 +12,7 @@ import io.github.indexercoordinator.monitor.notify.RecordingNotifier;
 import io.github.indexercoordinator.monitor.poll.LocalNode;
 import io.github.indexercoordinator.monitor.poll.PollerBridge;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
+import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.RedisConnections;
@@ -50,6 +53,11 @@ public final class VirtualMonitor {
             lastMail = message.mail();
             target.accept(
                     message.resolution().map(Resolution::label).orElse("opened") + " " + label(message.problem()));
+        });
+        fleet.onEvent(name, event -> {
+            if (event instanceof Skipped skip && skip.reason() == SkipReason.UNAVAILABLE) {
+                monitor.triggerDropped(skip);
+            }
         });
         pollRegularly();
     }
@@ -97,6 +105,10 @@ public final class VirtualMonitor {
 
     HealthReport report() {
         return Eventually.answer(monitor.evaluate());
+    }
+
+    Future<Boolean> hasMissedRun(String job) {
+        return monitor.poll().map(snapshot -> MissedRunRule.hasMissedRunInOutage(job, snapshot));
     }
 
     static String label(Problem problem) {

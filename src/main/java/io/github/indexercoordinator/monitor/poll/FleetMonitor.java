@@ -148,7 +148,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
             poller.storesChanged();
             wake();
         } else if (event instanceof CoordinatorEvent.Skipped skip && skip.reason() == SkipReason.UNAVAILABLE) {
-            onContext(() -> poller.triggerDropped(skip.indexerId()));
+            onContext(() -> poller.triggerDropped(skip));
         } else {
             observe(event);
         }

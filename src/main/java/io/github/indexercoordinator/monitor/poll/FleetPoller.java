@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.poll;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.fleet.Silences;
@@ -99,8 +100,8 @@ final class FleetPoller {
         self.runMissed(job, dueAt);
     }
 
-    void triggerDropped(String job) {
-        self.triggerDropped(job);
+    void triggerDropped(Skipped skip) {
+        self.triggerDropped(skip, live.current().triggers().remember());
     }
 
     /** Publishes the heartbeat and reads the membership, if either is due. Never fails. */
@@ -258,7 +259,9 @@ final class FleetPoller {
             return Future.succeededFuture();
         }
         historyRead = true;
-        return HistoryDigest.read(sources, stores.now()).onSuccess(jobs::use);
+        return HistoryDigest.read(
+                        sources, stores.now(), live.current().triggers().remember())
+                .onSuccess(jobs::use);
     }
 
     /** Events travel through Redis, so a node without it neither receives nor publishes any. */

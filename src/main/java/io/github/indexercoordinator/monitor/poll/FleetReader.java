@@ -102,7 +102,11 @@ public final class FleetReader {
         JobReader reader = new JobReader(sources.ledgers(), expectations, Future::succeededFuture);
         return Future.join(
                         expectations.load(),
-                        HistoryDigest.read(sources, stores.now()).onSuccess(reader::use))
+                        HistoryDigest.read(
+                                        sources,
+                                        stores.now(),
+                                        configuration.triggers().remember())
+                                .onSuccess(reader::use))
                 .transform(loaded -> reader.read(jobs, stores.now(), Duration.ZERO));
     }
 

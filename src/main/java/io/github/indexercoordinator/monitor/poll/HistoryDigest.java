@@ -12,6 +12,7 @@ import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,13 +26,17 @@ import java.util.Optional;
  * What the event history in Redis adds to the ledgers.
  *
  * @param runs statistics for jobs whose ledger has none, because version 0.1 ran them
- * @param missed when each job last lost a trigger to a store outage, if it has not started since
+ * @param refused the triggers that were refused during a store outage, unless their job has started since
  */
-record HistoryDigest(Map<String, RunStats> runs, Map<String, Instant> missed) {
-    static final HistoryDigest NONE = new HistoryDigest(Map.of(), Map.of());
+record HistoryDigest(Map<String, RunStats> runs, RefusedTriggers refused) {
+    static final HistoryDigest NONE = new HistoryDigest(Map.of(), new RefusedTriggers());
 
-    /** Never fails. */
-    static Future<HistoryDigest> read(FleetSources sources, Instant now) {
+    /**
+     * Never fails.
+     *
+     * @param remember how long the nodes treat a trigger id as used
+     */
+    static Future<HistoryDigest> read(FleetSources sources, Instant now, Duration remember) {
         if (sources.anyRedis().isEmpty()) {
             return Future.succeededFuture(NONE);
         }
@@ -42,7 +47,7 @@ record HistoryDigest(Map<String, RunStats> runs, Map<String, Instant> missed) {
         Future<History.Page> all =
                 history.read(new History.Query(Optional.empty(), since, Limits.HISTORY_EVENTS, true));
         return Future.all(runs, all)
-                .map(both -> new HistoryDigest(runs(runs.result()), missed(all.result())))
+                .map(both -> new HistoryDigest(runs(runs.result()), refused(all.result(), remember)))
                 .otherwise(NONE);
     }
 
@@ -88,16 +93,16 @@ record HistoryDigest(Map<String, RunStats> runs, Map<String, Instant> missed) {
                         end.run().runId()));
     }
 
-    private static Map<String, Instant> missed(History.Page page) {
-        Map<String, Instant> missed = new HashMap<>();
+    private static RefusedTriggers refused(History.Page page, Duration remember) {
+        RefusedTriggers refused = new RefusedTriggers();
         for (PublishedEvent published : oldestFirst(page)) {
             if (published.event() instanceof CoordinatorEvent.Skipped skip && skip.reason() == SkipReason.UNAVAILABLE) {
-                missed.put(skip.indexerId(), skip.at());
+                refused.add(skip, skip.at(), remember);
             } else if (published.event() instanceof CoordinatorEvent.LockWon won
                     && won.run().kind().countsAsResult()) {
-                missed.remove(won.indexerId());
+                refused.forget(won.indexerId());
             }
         }
-        return missed;
+        return refused;
     }
 }

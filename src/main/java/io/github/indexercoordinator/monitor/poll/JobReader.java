@@ -124,7 +124,7 @@ final class JobReader {
 
     private JobStatus status(IndexerSettings job, LockStatus lock) {
         Ledger ledger = lock.ledger();
-        Optional<Instant> missedAt = Optional.ofNullable(history.missed().get(job.id()));
+        Optional<Instant> missedAt = history.refused().missedAt(job.id(), ledger);
         Known before = known.get(job.id());
         if (before != null
                 && isReusable(before, job)

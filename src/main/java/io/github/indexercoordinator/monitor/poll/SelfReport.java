@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.poll;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
@@ -12,6 +13,7 @@ import io.github.indexercoordinator.monitor.rules.DuplicateNodeRule;
 import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.github.indexercoordinator.monitor.rules.StoreDownRule;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,6 +38,9 @@ final class SelfReport {
     private final RemovedJobReader removed;
     private final String instance = UUID.randomUUID().toString();
     private final Map<String, Instant> missed = new TreeMap<>();
+    /** These count as missed only once a read of the job's ledger has shown that no other node has accepted them. */
+    private final RefusedTriggers refused = new RefusedTriggers();
+
     private final Map<String, String> startFaults = new TreeMap<>();
     private Future<?> startChecks = Future.succeededFuture();
     private Optional<Member> published = Optional.empty();
@@ -54,8 +59,8 @@ final class SelfReport {
         this.removed = removed;
     }
 
-    void triggerDropped(String job) {
-        runMissed(job, stores.now());
+    void triggerDropped(Skipped skip, Duration remember) {
+        refused.add(skip, stores.now(), remember);
     }
 
     void runMissed(String job, Instant dueAt) {
@@ -110,6 +115,10 @@ final class SelfReport {
         }
         List<IndexerSettings> failedHere = new ArrayList<>();
         for (JobStatus job : jobs) {
+            if (refused.areOlderThan(job)) {
+                refused.missedAt(job.name(), job.lock().ledger()).ifPresent(at -> runMissed(job.name(), at));
+                refused.forget(job.name());
+            }
             missed.computeIfPresent(job.name(), (key, at) -> MissedRunRule.isOutstanding(job, at, now) ? at : null);
             if (job.runs()
                     .failureOn(name)

@@ -87,12 +87,7 @@ public final class MissedRunRule extends JobRule {
             findings.unknown(job.name());
             return;
         }
-        Instant missed = job.missedAt().orElse(Instant.EPOCH);
-        for (Member node : knownNodes(fleet)) {
-            Instant reported =
-                    node.report().map(own -> own.missed().get(job.name())).orElse(Instant.EPOCH);
-            missed = reported.isAfter(missed) ? reported : missed;
-        }
+        Instant missed = lastMissedInOutage(job, fleet);
         // A call that was already waiting outlasts the outage, so its run is late but not missed.
         Instant endOfMinute = missed.plusSeconds(60);
         if (!isOutstanding(job, missed, fleet.at())
@@ -113,6 +108,23 @@ public final class MissedRunRule extends JobRule {
                         canStart ? RunAdvice.of(job.settings()) : "Run it again when it is no longer paused or locked")
                 .withSince(missed)
                 .withQuiet(true));
+    }
+
+    /** Whether an outage has dropped a trigger that is still outstanding, even if the job is listed as overdue instead. */
+    public static boolean hasMissedRunInOutage(String job, FleetSnapshot fleet) {
+        return fleet.jobs().stream()
+                .filter(status -> status.name().equals(job))
+                .anyMatch(status -> isOutstanding(status, lastMissedInOutage(status, fleet), fleet.at()));
+    }
+
+    private static Instant lastMissedInOutage(JobStatus job, FleetSnapshot fleet) {
+        Instant missed = job.missedAt().orElse(Instant.EPOCH);
+        for (Member node : knownNodes(fleet)) {
+            Instant reported =
+                    node.report().map(own -> own.missed().get(job.name())).orElse(Instant.EPOCH);
+            missed = reported.isAfter(missed) ? reported : missed;
+        }
+        return missed;
     }
 
     /** A late heartbeat is no evidence that the job has run, so its report still counts. */

@@ -70,7 +70,7 @@ public final class ActionText {
             done.add("dropped the pending retry");
         }
         if (result.dismissedMissedRun()) {
-            done.add("dismissed the run that it missed during a pause");
+            done.add("dismissed the missed run");
         }
         return job + ": " + (done.isEmpty() ? "nothing to cancel" : String.join(", and ", done))
                 + result.otherHolder()

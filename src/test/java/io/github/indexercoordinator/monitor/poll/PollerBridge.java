@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.monitor.poll;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.HealthRules;
 import io.github.indexercoordinator.time.BootClock;
@@ -21,9 +23,11 @@ public final class PollerBridge {
     }
 
     public Future<HealthReport> evaluate() {
-        return poller.poll(MAX_AGE)
-                .onSuccess(snapshot -> nodesWithAllStores = snapshot.nodesWithAllStores())
-                .map(HealthRules::evaluate);
+        return poll().map(HealthRules::evaluate);
+    }
+
+    public Future<FleetSnapshot> poll() {
+        return poller.poll(MAX_AGE).onSuccess(snapshot -> nodesWithAllStores = snapshot.nodesWithAllStores());
     }
 
     /** As of the last round. */
@@ -35,8 +39,8 @@ public final class PollerBridge {
         poller.storesChanged();
     }
 
-    public void triggerDropped(String job) {
-        poller.triggerDropped(job);
+    public void triggerDropped(Skipped skip) {
+        poller.triggerDropped(skip);
     }
 
     public Future<?> leave() {

@@ -115,7 +115,9 @@ final class TestNode implements Readiness {
                 new TriggerRoutes(new TriggerParser(indexers), router, rejections, this, () -> "made-id"),
                 new LockRoutes(indexers, operations, revoker, (event, publishedByStore) -> events.add(event)),
                 new CancelRoutes(
-                        indexers, new Canceller(operations, revoker), (event, publishedByStore) -> events.add(event)),
+                        indexers,
+                        new Canceller(operations, revoker, job -> Future.succeededFuture(false)),
+                        (event, publishedByStore) -> events.add(event)),
                 new PauseRoutes(indexers, Map::of, operations, Future::succeededFuture),
                 new DashboardRoutes(vertx, Version.uplot()),
                 overview(),

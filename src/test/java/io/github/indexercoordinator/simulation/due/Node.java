@@ -237,7 +237,7 @@ final class Node {
         } else if (event instanceof CoordinatorEvent.LockLost lost) {
             history.exclusion.leaseLost(lost.run().ownerToken());
         } else if (event instanceof CoordinatorEvent.Skipped skip && skip.reason() == SkipReason.UNAVAILABLE) {
-            monitor.triggerDropped(skip.indexerId());
+            monitor.triggerDropped(skip);
         }
         observe(event);
         if (!publishedByStore) {

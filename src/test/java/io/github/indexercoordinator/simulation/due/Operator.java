@@ -25,6 +25,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.monitor.fleet.Silences;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.store.records.SharedRecords;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +119,7 @@ final class Operator {
     }
 
     void cancel(String job) {
-        new Canceller(locks, revoker())
+        new Canceller(locks, revoker(), missed -> Future.succeededFuture(false))
                 .cancel(job, "operator")
                 .onSuccess(result -> {
                     world.tell("CANCELLED %s", job);

@@ -1,0 +1,132 @@
+package io.github.indexercoordinator.monitor.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.monitor.status.ActionText;
+import io.github.indexercoordinator.testing.ObservedFleet;
+import io.github.indexercoordinator.testing.VirtualFleet;
+import io.github.indexercoordinator.trigger.Trigger;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A trigger that a node refuses during a store outage is a missed run, until it is made up for or dismissed. */
+final class RefusedTriggerTest {
+    private static final String JOB = "indexers: { a: {} }";
+    private static final String NIGHTLY = "indexers: { a: { schedule: '5 1 * * *' } }";
+
+    private final VirtualFleet fleet;
+
+    RefusedTriggerTest(@TempDir Path folder) {
+        fleet = new VirtualFleet(folder);
+    }
+
+    @Test
+    void idThatAnotherNodeHasRunIsNeverListed() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        runOnOtherNode("slot");
+        refuse("slot");
+
+        assertThat(shop.problems()).isEmpty();
+        fleet.advanceSeconds(60);
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void idThatAnotherNodeHasQueuedIsNotMissed() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        shop.exec("--all");
+        fleet.trigger("web2", "a", "slot");
+        refuse("slot");
+        fleet.advanceSeconds(30);
+
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void runBetweenArrivalAndRefusalCoversATriggerWithoutAnId() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        fleet.store().silent = true;
+        fleet.job("web1", "a").trigger(new Trigger("a", Optional.empty(), "redis"), decision -> {});
+        fleet.advanceSeconds(1);
+        fleet.store().silent = false;
+        fleet.trigger("web2", "a", "copy");
+        fleet.exit(0, 0);
+        fleet.store().silent = true;
+        fleet.advanceSeconds(5);
+        fleet.store().silent = false;
+        fleet.advanceSeconds(60);
+
+        assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void refusedDuplicateDoesNotHideAMissedRun() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        runOnOtherNode("old");
+        refuse("new");
+        refuse("old");
+        fleet.advanceSeconds(60);
+
+        assertThat(shop.problems()).containsExactly("missed-run a");
+    }
+
+    @Test
+    void idWhoseEarlierUseHasExpiredIsMissed() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "triggers: { remember: 10m }\n" + JOB);
+        runOnOtherNode("nightly");
+        fleet.advanceSeconds(700);
+        refuse("nightly");
+        fleet.advanceSeconds(60);
+
+        assertThat(shop.problems()).containsExactly("missed-run a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {60, 1800})
+    void cancelDismissesTheSlotWhetherItIsListedAsMissedOrOverdue(int seconds) throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, NIGHTLY);
+        fleet.advanceSeconds(300);
+        refuse("slot");
+        fleet.advanceSeconds(seconds);
+        assertThat(shop.problems()).containsExactly(seconds == 60 ? "missed-run a" : "overdue a");
+
+        assertThat(ActionText.cancelled("a", shop.cancel("a"))).isEqualTo("a: dismissed the missed run");
+        fleet.advanceSeconds(30);
+        assertThat(shop.problems()).isEmpty();
+        fleet.advanceSeconds(1800);
+        assertThat(shop.problems()).isEmpty();
+
+        refuse("next");
+        fleet.advanceSeconds(60);
+        assertThat(shop.problems()).containsExactly("missed-run a");
+    }
+
+    @Test
+    void cancelLeavesAJobOverdueThatWasNeverTriggered() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, NIGHTLY);
+        fleet.advanceSeconds(1800);
+
+        assertThat(ActionText.cancelled("a", shop.cancel("a"))).isEqualTo("a: nothing to cancel");
+        fleet.advanceSeconds(30);
+        assertThat(shop.problems()).containsExactly("overdue a");
+    }
+
+    private void runOnOtherNode(String id) {
+        fleet.trigger("web2", "a", id);
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(1);
+    }
+
+    private void refuse(String id) {
+        fleet.store().silent = true;
+        fleet.job("web1", "a").trigger(new Trigger("a", Optional.of(id), "test"), decision -> {});
+        fleet.advanceSeconds(25);
+        fleet.store().silent = false;
+        assertThat(fleet.published("skipped", "reason")).last().isEqualTo("unavailable");
+    }
+}
