@@ -175,7 +175,8 @@ final class EarlyTakeoverIT {
 
     /** Lets the node take a complete sample of the job's connection first. */
     private void killWhileConnected(NodeProcess node, ServerSocket server) throws Exception {
-        try (Socket unused = server.accept()) {
+        Socket connection = server.accept();
+        try (connection) {
             Set<String> versions = new HashSet<>();
             eventually("the record was updated twice", () -> {
                 versions.add(Files.readString(recordFile("unmarked", 1)));
