@@ -96,7 +96,7 @@ export function stateWords(indexer, model, now = Date.now()) {
 }
 
 function freeIn(indexer, now) {
-  const rest = leaseLeft(indexer, now);
+  const rest = indexer.lock.maintenanceSession ? null : leaseLeft(indexer, now);
   return rest === null ? "the lock is free when its holder has stopped" : `the lock is free in at most ${left(rest)}`;
 }
 

@@ -336,6 +336,10 @@ JobStatus:
   properties:
     state: { type: string, description: "running, waiting, paused, failing, idle or unknown." }
     stopping: { type: boolean }
+    maintenanceSession:
+      type: [integer, "null"]
+      format: int64
+      description: The MySQL session whose table maintenance, such as OPTIMIZE, keeps a stopped run's lock held.
     waiting: { oneOf: [{ $ref: "#/components/schemas/PendingTrigger" }, { type: "null" }] }
     stores: { type: object, additionalProperties: { $ref: "#/components/schemas/LockState" } }
     renewedMsAgo: { type: [integer, "null"], format: int64 }

@@ -20,7 +20,6 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -45,13 +44,14 @@ final class LeasedWork implements Lease.Listener {
     private static final Duration SCAN_PATIENCE_BEFORE_STOP = Duration.ofMillis(500);
 
     private final LockTerms lockTerms;
-    private final String runId;
+    private final LastRun run;
     private final Duration killGrace;
     private final WorkHost host;
     private final Lease.Listener owner;
     private final Lease lease;
     private final RunConnections connections;
     private @Nullable GuardedProcess process;
+    private @Nullable StatementWait statementWait;
     private boolean mayBeRunning;
     private boolean released;
     private boolean stopping;
@@ -77,7 +77,7 @@ final class LeasedWork implements Lease.Listener {
         this.killGrace = killGrace;
         this.host = host;
         this.owner = owner;
-        runId = grant.run().id();
+        run = grant.run();
         lease = new Lease(lockTerms, grant, host.stores(), memory, host.timers(), host.clock(), host.random(), this);
         connections = new RunConnections(host.database(), host.timers());
     }
@@ -142,6 +142,9 @@ final class LeasedWork implements Lease.Listener {
     private void exited(Ending ending) {
         killedChildren |= ending.killedChildren();
         mayHaveLeftStatements |= !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNALS;
+        if (!ending.byItself() || RunResult.of(ending.exitCode()).signal().isPresent()) {
+            connections.markCutOff();
+        }
         if (!ending.byItself() && !stopping && remaining().compareTo(lockTerms.stopTime()) <= 0) {
             lost(Lease.Loss.EXPIRED); // this process was paused, so the guard noticed first
         }
@@ -185,21 +188,15 @@ final class LeasedWork implements Lease.Listener {
 
     /**
      * Stops renewing, and kills the statements that interrupted processes left in the database. Completes when the locks
-     * may be released, which is when the lease expires at the latest. Never fails.
+     * may be released, as {@link StatementWait} decides. Never fails.
      */
     Future<Void> finish() {
         lease.stop();
-        Optional<Future<Boolean>> cleanup =
-                mayHaveLeftStatements ? connections.killSessions(lease.validUntil()) : Optional.empty();
-        return host.onContext(cleanup.orElseGet(() -> Future.succeededFuture(true)))
-                .transform(gone -> {
-                    if (!Boolean.TRUE.equals(gone.result())) {
-                        describe(LOG.atError())
-                                .log(
-                                        "the command's statements may still be running in the database; its lock has expired");
-                    }
-                    return Future.succeededFuture();
-                });
+        if (!mayHaveLeftStatements || connections.isEmpty() || statementWait != null) {
+            return Future.succeededFuture();
+        }
+        statementWait = new StatementWait(host, lease, lockTerms.names().get(0), run, connections);
+        return statementWait.start();
     }
 
     /** Records the result and releases the locks, as {@link Lease#release} does. Call it after {@link #finish}. */
@@ -244,9 +241,9 @@ final class LeasedWork implements Lease.Listener {
 
     /** The children of a run that was stopped are killed on purpose. */
     private Ledger recordChildren(Ledger ledger, LastRun ended) {
-        RunInfo run = ended.info();
-        boolean succeeded = run.outcome().succeeded();
-        if (!run.countsAsResult() || !(succeeded || run.outcome().equals(RunOutcome.FAILED))) {
+        RunInfo info = ended.info();
+        boolean succeeded = info.outcome().succeeded();
+        if (!info.countsAsResult() || !(succeeded || info.outcome().equals(RunOutcome.FAILED))) {
             return ledger;
         }
         if (killedChildren) {
@@ -273,6 +270,10 @@ final class LeasedWork implements Lease.Listener {
 
     @Override
     public void lost(Lease.Loss how) {
+        if (statementWait != null) { // the run's outcome is already decided
+            statementWait.leaseLost();
+            return;
+        }
         if (process instanceof HandlerProcess handler) {
             handler.leaseLost();
             lease.stop();
@@ -280,15 +281,17 @@ final class LeasedWork implements Lease.Listener {
         stopAfter(how);
     }
 
-    /** A handler cannot be killed, so only its locks keep the next run from overlapping with it. */
+    /** Neither a handler nor table maintenance can be killed, so only the locks keep the next run out. */
     @Override
     public boolean keepsRevokedLocks() {
-        return process instanceof HandlerProcess;
+        return process instanceof HandlerProcess || statementWait != null;
     }
 
     @Override
     public void revoked() {
-        stopAfter(Lease.Loss.REVOKED);
+        if (statementWait == null) {
+            stopAfter(Lease.Loss.REVOKED);
+        }
     }
 
     private void stopAfter(Lease.Loss how) {
@@ -303,6 +306,6 @@ final class LeasedWork implements Lease.Listener {
     }
 
     private LoggingEventBuilder describe(LoggingEventBuilder event) {
-        return event.addKeyValue("indexer", lockTerms.names().get(0)).addKeyValue("run", runId);
+        return event.addKeyValue("indexer", lockTerms.names().get(0)).addKeyValue("run", run.id());
     }
 }

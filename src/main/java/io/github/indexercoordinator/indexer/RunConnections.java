@@ -2,13 +2,11 @@ package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.TcpConnection;
-import io.github.indexercoordinator.guard.TcpTable;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -26,8 +24,13 @@ public final class RunConnections {
 
     private final Optional<DatabaseSessions> database;
     private final Timers timers;
-    private final TcpTable table = new TcpTable(Path.of("/proc"));
-    private final Set<TcpConnection> recorded = ConcurrentHashMap.newKeySet();
+    private final Set<TcpConnection> unidentified = ConcurrentHashMap.newKeySet();
+    private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+
+    /** The connections of the last scan that needs no further identification. */
+    private volatile Set<TcpConnection> lastExamined = Set.of();
+
+    private volatile boolean cutOff;
 
     RunConnections(Optional<DatabaseSessions> database, Timers timers) {
         this.database = database;
@@ -36,17 +39,33 @@ public final class RunConnections {
 
     /** Records the command's current connections in the background. */
     void record(GuardedProcess command) {
-        database.ifPresent(sessions -> scan(command, sessions)
+        database.ifPresent(server -> scan(command, server)
+                .compose(open -> identify(open, server))
                 .onFailure(cause -> LOG.debug("cannot read the connections of a command", cause)));
     }
 
-    private Future<Void> scan(GuardedProcess command, DatabaseSessions sessions) {
-        return command.connections().map(found -> {
-            found.stream()
-                    .filter(connection -> sessions.isDatabase(connection.remote()))
-                    .forEach(recorded::add);
-            return null;
-        });
+    private static Future<Set<TcpConnection>> scan(GuardedProcess command, DatabaseSessions server) {
+        return command.connections()
+                .map(found -> found.stream()
+                        .filter(connection -> server.isDatabase(connection.remote()))
+                        .collect(Collectors.toSet()));
+    }
+
+    /** A port names a session only while its connection is open. Later, another client may have the same port. */
+    private Future<?> identify(Set<TcpConnection> open, DatabaseSessions server) {
+        if (open.isEmpty() || open.equals(lastExamined)) {
+            return Future.succeededFuture();
+        }
+        unidentified.addAll(open);
+        return server.identify(open.stream().map(TcpConnection::local).collect(Collectors.toSet()))
+                .map(found -> {
+                    found.ifPresent(sessions::addAll);
+                    if (found.filter(all -> all.size() == open.size()).isPresent()) {
+                        unidentified.removeAll(open);
+                    }
+                    lastExamined = open;
+                    return found;
+                });
     }
 
     /** Completes, on any thread, when the connections are recorded or that has taken too long. Never fails. */
@@ -57,25 +76,41 @@ public final class RunConnections {
         Promise<Void> done = Promise.promise();
         timers.after(timeout, done::tryComplete);
         try {
-            scan(command, database.get()).onComplete(scanned -> done.tryComplete());
+            scan(command, database.get()).onComplete(open -> {
+                if (open.succeeded() && !open.result().isEmpty()) {
+                    unidentified.addAll(open.result());
+                    markCutOff();
+                }
+                done.tryComplete();
+            });
         } catch (RuntimeException | Error noThread) {
             done.tryComplete(); // stopping the command matters more
         }
         return done.future();
     }
 
-    /** Kills the database sessions that the exited command left behind; empty if there can be none. */
-    Optional<Future<Boolean>> killSessions(Duration deadline) {
-        Set<InetSocketAddress> orphaned = recorded.isEmpty() ? Set.of() : orphanedAddresses();
-        return orphaned.isEmpty() ? Optional.empty() : database.map(sessions -> sessions.kill(orphaned, deadline));
+    /** Declares that the command had no chance to wait for its statements. */
+    void markCutOff() {
+        cutOff = true;
     }
 
-    /** A connection that is still open belongs to another process, which has reused the port. */
-    private Set<InetSocketAddress> orphanedAddresses() {
-        Set<TcpConnection> open = table.all();
-        return recorded.stream()
-                .filter(connection -> !open.contains(connection))
-                .map(TcpConnection::local)
-                .collect(Collectors.toSet());
+    /** Whether the command was stopped, or one of its processes was interrupted while the run was connected. */
+    boolean wereCutOff() {
+        return cutOff;
+    }
+
+    /** Whether the command was never seen connected to the database. */
+    boolean isEmpty() {
+        return unidentified.isEmpty() && sessions.isEmpty();
+    }
+
+    /** The sessions that were identified while their connections were open. */
+    Set<Session> sessions() {
+        return Set.copyOf(sessions);
+    }
+
+    /** The connections whose sessions may be missing from {@link #sessions}. */
+    Set<TcpConnection> unidentified() {
+        return Set.copyOf(unidentified);
     }
 }

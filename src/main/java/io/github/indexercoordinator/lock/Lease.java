@@ -48,6 +48,9 @@ public final class Lease {
     private Timers.@Nullable Timer deadline;
     private boolean lost;
 
+    /** How long before its end the lease counts as lost. */
+    private Duration stopTime;
+
     /** When renewal stopped, by the boot clock. */
     private @Nullable Duration stoppedAt;
 
@@ -67,7 +70,7 @@ public final class Lease {
         /** The lease is now valid until this time of the boot clock. */
         void renewed(Duration until);
 
-        /** The work must stop now, so that it has exited when the lease ends. Called at most once. */
+        /** The work must stop now, so that it has exited when the lease ends. Called once, unless resumed. */
         void lost(Loss reason);
 
         /** Whether revoked locks are still renewed, because the work has no limit on its time to stop. */
@@ -133,6 +136,7 @@ public final class Lease {
         this.random = random;
         this.listener = listener;
         this.mergedLedger = memory.ledger();
+        stopTime = lockTerms.stopTime();
         stores.inWriteOrder()
                 .forEach(store -> parts.add(new StoreLease(
                         store,
@@ -290,7 +294,7 @@ public final class Lease {
     private boolean survivesWithout(StoreLease part) {
         Map<LockStore, Duration> rest = leaseEnds();
         rest.remove(part.store);
-        return stores.leaseEnd(rest, lockTerms).minus(lockTerms.stopTime()).compareTo(clock.now()) > 0;
+        return stores.leaseEnd(rest, lockTerms).minus(stopTime).compareTo(clock.now()) > 0;
     }
 
     private void stopRelyingOn(StoreLease part) {
@@ -346,7 +350,7 @@ public final class Lease {
         if (deadline != null) {
             deadline.cancel();
         }
-        deadline = timers.after(validUntil().minus(lockTerms.stopTime()).minus(clock.now()), () -> {
+        deadline = timers.after(validUntil().minus(stopTime).minus(clock.now()), () -> {
             loseIfDue();
             if (!lost && !isStopped()) {
                 scheduleDeadline(); // The boot clock is coarser than the timer.
@@ -356,7 +360,7 @@ public final class Lease {
 
     private void loseIfDue() {
         Duration now = clock.now();
-        if (!lost && !isStopped() && now.compareTo(validUntil().minus(lockTerms.stopTime())) >= 0) {
+        if (!lost && !isStopped() && now.compareTo(validUntil().minus(stopTime)) >= 0) {
             boolean storesDown = now.compareTo(validUntil()) < 0
                     && parts.stream().anyMatch(part -> part.awaitingReply || part.lastWriteFailed);
             lose(storesDown ? Loss.STORES_SILENT : Loss.EXPIRED);
@@ -426,6 +430,26 @@ public final class Lease {
         });
         if (deadline != null) {
             deadline.cancel();
+        }
+    }
+
+    /**
+     * Restarts the heartbeats after {@link #stop}, for work that outlasts the run's processes. Does nothing once the lease
+     * has ended. If the reason for an earlier loss persists, the next heartbeat reports it again.
+     *
+     * @param reason records in the ledger why the locks are kept
+     */
+    public void resume(UnaryOperator<Ledger> reason) {
+        if (clock.now().compareTo(validUntil()) >= 0) {
+            return;
+        }
+        remember(reason.apply(mergedLedger));
+        if (isStopped()) {
+            stoppedAt = null;
+            lost = false;
+            stopTime = Duration.ZERO; // no process is left to stop
+            renewNow();
+            scheduleDeadline();
         }
     }
 

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,6 +27,13 @@ public record LockOperations(LockStores stores) {
     private static final int MAX_ATTEMPTS = 20;
     /** No lock has this owner token, so a write with it changes only the ledger. */
     private static final String NO_OWNER = "-";
+
+    /**
+     * Who last freed a revoked lock. Writing it changes the ledger, so that a renewal which is already on its way
+     * conflicts, instead of taking the lock again.
+     */
+    private static final LedgerField<String> FREED_BY =
+            new LedgerField<>("freed", by -> JsonObject.of("by", by), json -> json.getString("by", ""));
 
     /**
      * The result of a change.
@@ -336,6 +344,9 @@ public record LockOperations(LockStores stores) {
             Copy copy = Copy.of(view.ledgerText());
             boolean ours = copy.ledger().last().ownerToken().equals(request.ownerToken());
             Ledger next = ours ? copy.ledger().revoked(request.by(), view.clockMicros() / 1000) : copy.ledger();
+            if (OwnerToken.revoked(request.ownerToken()) && copy.fault().isEmpty()) {
+                next = next.withNewest(FREED_BY, view.clockMicros(), request.by());
+            }
             boolean free = request.immediately()
                     || OwnerToken.node(request.ownerToken()).isEmpty();
             return store.write(new Write(

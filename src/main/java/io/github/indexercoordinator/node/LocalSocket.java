@@ -53,7 +53,7 @@ final class LocalSocket {
                 live,
                 settings,
                 new DoorVerticle.Stores(
-                        stores().locks(), stores().health(), stores().sessions(host.clock()), execHistory, missedSlots),
+                        stores().locks(), stores().health(), stores().sessions(), execHistory, missedSlots),
                 host.launcher(),
                 pings,
                 host.clock(),

@@ -195,7 +195,7 @@ final class Node implements StoreHealth.Listener {
                 configuration.events().outputTail(),
                 history.outputs(),
                 live.redactor(),
-                stores.sessions(host.clock()),
+                stores.sessions(),
                 magento.plans(),
                 takeover.map(EarlyTakeover::tracker).orElse(RunTracker.NONE),
                 JobPeers.of(

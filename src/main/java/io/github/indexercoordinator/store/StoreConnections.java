@@ -178,8 +178,8 @@ public final class StoreConnections {
     }
 
     /** Finds and kills the MySQL sessions that a killed command leaves behind. Empty without MySQL. */
-    public Optional<DatabaseSessions> sessions(BootClock clock) {
-        return mysql.map(store -> new MysqlSessions(vertx, store.link(), clock, magentoUser()));
+    public Optional<DatabaseSessions> sessions() {
+        return mysql.map(store -> new MysqlSessions(vertx, store.link(), magentoUser()));
     }
 
     /** Whether Magento logs in to MySQL as our user, who can then see and kill its sessions without further grants. */

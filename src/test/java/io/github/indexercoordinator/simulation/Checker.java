@@ -228,7 +228,7 @@ final class Checker {
     }
 
     private boolean works(Lock lock) {
-        return commands.stream().anyMatch(run -> run.works() && run.token.equals(lock.owner()));
+        return commands.stream().anyMatch(run -> (run.works() || run.hasStatement()) && run.token.equals(lock.owner()));
     }
 
     // ---- at the end

@@ -4,9 +4,13 @@ import static io.github.indexercoordinator.simulation.World.MS;
 
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.TcpConnection;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Set;
 
 /** A command under its guard, which ends it in time whatever becomes of the node. */
 final class Command implements GuardedProcess {
@@ -19,6 +23,10 @@ final class Command implements GuardedProcess {
     long endedAt = -1;
     boolean byItself;
     int exitCode;
+    /** The local port of its database connection. */
+    int port;
+
+    long statementEnd;
     /** When every store was told of its end. */
     private final World world;
 
@@ -55,6 +63,17 @@ final class Command implements GuardedProcess {
 
     boolean works() {
         return endedAt < 0;
+    }
+
+    boolean hasStatement() {
+        return world.now() < statementEnd;
+    }
+
+    @Override
+    public Future<Set<TcpConnection>> connections() {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        return Future.succeededFuture(
+                Set.of(new TcpConnection(new InetSocketAddress(host, port), new InetSocketAddress(host, 3306))));
     }
 
     @Override
@@ -105,6 +124,9 @@ final class Command implements GuardedProcess {
         if (works()) {
             endedAt = world.now();
             byItself = natural;
+            if (!natural && node.fleet.leavesStatements()) {
+                statementEnd = endedAt + (node.statementLength > 0 ? node.statementLength : world.upTo(2 * Fleet.TTL));
+            }
             world.tell("  end of %s%s", token, natural ? "" : ", ended from outside");
             reportEnd();
         }

@@ -56,6 +56,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("mysql,calm,instant"),
             of("redis+mysql,queue,calm,instant"),
             of("redis+mysql!,queue,drain"),
+            of("redis+mysql!,queue,drain,statements"),
             of("mysql,queue,stall"),
             of("redis,queue,flush"),
             of("redis+mysql!,queue,split"),
@@ -69,7 +70,8 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
 
     /** Those with one scripted fault for each seed. */
     static final List<Fleet> SCRIPTED = Stream.of("redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3")
-            .flatMap(stores -> Stream.of(of(stores + ",takeover"), of(stores + ",queue,once,unreachable")))
+            .flatMap(stores -> Stream.of(",takeover", ",queue,once,unreachable", ",queue,maintenance")
+                    .map(kind -> of(stores + kind)))
             .toList();
 
     static Fleet of(String name) {
@@ -161,6 +163,16 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether {@link Splits} replaces the random faults. */
     boolean hasUnreachableRun() {
         return name.contains("unreachable");
+    }
+
+    /** Whether {@link Maintenance} replaces the random faults. */
+    boolean timesMaintenance() {
+        return name.contains("maintenance");
+    }
+
+    /** Whether a stopped command leaves a statement that cannot be killed. */
+    boolean leavesStatements() {
+        return name.contains("statements") || timesMaintenance();
     }
 
     /** Whether a majority decides. */

@@ -35,6 +35,7 @@ import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -65,6 +66,9 @@ final class Node {
 
     /** The length of its commands; random if 0. */
     long runLength;
+
+    /** How long the statement of a stopped command lasts; random if 0. */
+    long statementLength;
 
     private long freezing;
     private long stalling;
@@ -256,8 +260,7 @@ final class Node {
         Duration patience = Duration.ofSeconds(20);
         new Exec(
                         new Exec.Order(target, patience, patience, RunInfo.exec("n" + id), resumed.isPresent()),
-                        new WorkHost(
-                                stores(), Optional.empty(), timers(), clock(), world.random, task -> run(now, task)),
+                        new WorkHost(stores(), database(), timers(), clock(), world.random, task -> run(now, task)),
                         ofExecs.computeIfAbsent(now + indexer, first -> new LedgerMemory()),
                         wallClock(),
                         () -> resumed.orElseGet(this::token),
@@ -316,10 +319,14 @@ final class Node {
                 0,
                 new RunOutputs(clock()),
                 new Redactor(),
-                Optional.empty(),
+                database(),
                 RunPlans.ONE_COMMAND,
                 RunTracker.NONE,
                 peers());
+    }
+
+    private Optional<DatabaseSessions> database() {
+        return fleet.leavesStatements() ? Optional.of(new Database(checker)) : Optional.empty();
     }
 
     private JobPeers peers() {
@@ -391,6 +398,7 @@ final class Node {
                 command.streams() == GuardedCommand.Streams.INHERITED,
                 first);
         checker.started(started);
+        started.port = (int) checker.commands().count();
         if (!started.exec) {
             started.exitCode = fleet.followsUp() && started.indexer.equals("a") && world.chance(0.5) ? 1 : 0;
             checker.policies.started(started, environment.getOrDefault("INDEXER_TRIGGER_ID", ""));

@@ -58,6 +58,8 @@ final class Schedule {
         checker.sample();
         if (fleet.timesTakeovers()) {
             new Takeovers(world, servers, nodes, checker, findings).run();
+        } else if (fleet.timesMaintenance()) {
+            new Maintenance(world, nodes, checker, findings).run();
         } else if (fleet.hasUnreachableRun()) {
             new Splits(world, servers, nodes, checker, findings).run();
         } else {

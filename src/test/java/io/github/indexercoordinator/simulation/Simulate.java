@@ -73,11 +73,14 @@ public final class Simulate {
     public static Findings found(String fleet, long first, long schedules) {
         // Thousands of runs are abandoned on purpose, and each would log an error.
         Logger jobLog = (Logger) LoggerFactory.getLogger(JobWorker.class);
+        Logger waitLog = (Logger) LoggerFactory.getLogger(JobWorker.class.getPackageName() + ".StatementWait");
         jobLog.setLevel(Level.OFF);
+        waitLog.setLevel(Level.OFF);
         try {
             return runAll(fleet, first, schedules);
         } finally {
             jobLog.setLevel(null);
+            waitLog.setLevel(null);
         }
     }
 

@@ -1,14 +1,16 @@
 package io.github.indexercoordinator.testing;
 
+import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.vertx.core.Future;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A database server's process list. */
 public class FakeSessions implements DatabaseSessions {
@@ -16,21 +18,27 @@ public class FakeSessions implements DatabaseSessions {
     public final Map<Session, Boolean> sessions = new HashMap<>();
 
     public final Set<Session> killed = new HashSet<>();
+    public final Set<Session> inMaintenance = new HashSet<>();
     public boolean hasProcessPrivilege = true;
+    public boolean behindProxy;
 
     @Override
     public boolean isDatabase(InetSocketAddress remote) {
         return remote.getPort() == 3306;
     }
 
+    /** Each client has a session whose id is its port. */
     @Override
-    public Future<Boolean> kill(Set<InetSocketAddress> clients, Duration deadline) {
-        throw new UnsupportedOperationException();
+    public Future<Optional<Set<Session>>> identify(Set<InetSocketAddress> clients) {
+        return Future.succeededFuture(Optional.of(clients.stream()
+                        .map(client -> new Session(client.getPort(), "client"))
+                        .collect(Collectors.toSet()))
+                .filter(found -> !behindProxy));
     }
 
     @Override
-    public Future<Set<Session>> identify(Set<InetSocketAddress> clients) {
-        throw new UnsupportedOperationException();
+    public Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections) {
+        return identify(connections.stream().map(TcpConnection::local).collect(Collectors.toSet()));
     }
 
     @Override
@@ -44,8 +52,9 @@ public class FakeSessions implements DatabaseSessions {
     }
 
     @Override
-    public Future<?> killSession(Session session) {
-        killed.add(session);
-        return Future.succeededFuture();
+    public Future<Remaining> kill(Set<Session> own) {
+        own.stream().filter(session -> !inMaintenance.contains(session)).forEach(killed::add);
+        return Future.succeededFuture(
+                new Remaining(own, own.stream().filter(inMaintenance::contains).findAny()));
     }
 }

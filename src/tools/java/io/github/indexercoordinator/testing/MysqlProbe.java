@@ -41,6 +41,11 @@ public final class MysqlProbe implements AutoCloseable {
                 : "null";
     }
 
+    /** Runs statements that can take minutes on a busy host. */
+    public void runSlow(String sql) throws Exception {
+        var unused = session.query(sql).execute().await(3, TimeUnit.MINUTES);
+    }
+
     private RowSet<Row> ask(String sql) throws Exception {
         RowSet<Row> answer = session.query(sql).execute().await(20, TimeUnit.SECONDS);
         while (answer.next() != null) {

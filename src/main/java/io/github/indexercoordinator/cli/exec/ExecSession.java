@@ -118,7 +118,7 @@ public final class ExecSession implements Exec.Workload {
         Iterator<String> token = resumed.stream().iterator();
         WorkHost host = new WorkHost(
                 servers.stores().locks(),
-                servers.stores().sessions(clock),
+                servers.stores().sessions(),
                 new VertxTimers(loop.vertx()),
                 clock,
                 random,

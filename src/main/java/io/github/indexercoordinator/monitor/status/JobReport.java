@@ -32,6 +32,11 @@ record JobReport(JsonFields fields) {
         return fields.millis("intoRunMs").isPresent();
     }
 
+    /** The MySQL session whose table maintenance keeps a stopped run's lock held. */
+    Optional<Long> maintenanceSession() {
+        return Optional.of(fields.number("maintenanceSession")).filter(id -> id > 0);
+    }
+
     Optional<JsonFields> lastRun() {
         return fields.object("lastRun");
     }

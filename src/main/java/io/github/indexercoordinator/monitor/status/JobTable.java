@@ -90,7 +90,9 @@ final class JobTable {
             return "unknown"; // The node cannot release the lock of its last run while the stores are down.
         }
         if (!outlook.isDeploying(job)) {
-            return job.fields().flag("stopping") ? "stopping" : job.fields().text("state");
+            boolean stopping =
+                    job.fields().flag("stopping") || job.maintenanceSession().isPresent();
+            return stopping ? "stopping" : job.fields().text("state");
         }
         if (job.fields().object("paused").isPresent()) {
             return "paused";
@@ -103,6 +105,9 @@ final class JobTable {
 
     private String details(JobReport job) {
         List<String> parts = new ArrayList<>(List.of(lastRun(job)));
+        job.maintenanceSession()
+                .ifPresent(id -> parts.add("waiting for OPTIMIZE or REPAIR in MySQL session " + id
+                        + ", because killing it could damage the table"));
         if (job.fields().flag("retryPending") && (!job.isHeld() || outlook.isDeploying(job))) {
             parts.add("a retry is pending");
         }

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.MaintenanceWait;
 import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
@@ -192,6 +193,9 @@ final class StatusJson {
                 .put("indexer", job.name())
                 .put("state", lock.state().label())
                 .put("stopping", lock.revokedBy().isPresent())
+                .put(
+                        "maintenanceSession",
+                        MaintenanceWait.of(lock).map(MaintenanceWait::session).orElse(null))
                 .mergeIn(LockJson.write(lock))
                 .put(
                         "lastRunKind",

@@ -187,10 +187,15 @@ public final class DoctorReading {
 
     private Future<@Nullable Void> mysql(MysqlLockStore store) {
         Instant asked = Instant.now();
-        return MysqlServer.ask(store.link()).map(server -> {
+        return MysqlServer.ask(store.link()).compose(server -> {
             clocks.put("mysql", ClockChecks.ahead(asked, server.now(), Instant.now()));
-            findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento()));
-            return null;
+            return stores.sessions().orElseThrow().canIdentify().map(identifies -> {
+                findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento()));
+                if (!identifies) {
+                    findings.add(MysqlChecks.UNIDENTIFIABLE_SESSIONS);
+                }
+                return null;
+            });
         });
     }
 }

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.node.doctor;
 
+import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.MysqlSessions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,6 +14,12 @@ import java.util.stream.Stream;
 public final class MysqlChecks {
     private static final String MYSQL = "mysql";
     private static final Pattern ON_THE_SERVER = Pattern.compile("GRANT ([A-Za-z_, ]+) ON \\*\\.\\* TO ");
+
+    static final Finding UNIDENTIFIABLE_SESSIONS = Finding.warning(
+            MYSQL,
+            DatabaseSessions.UNIDENTIFIABLE + "; it kills none of them, and a stopped or crashed run that was connected"
+                    + " keeps its lock until the lease expires",
+            "connect the node and its jobs directly to the server, if a statement can outlast lock.ttl");
 
     private MysqlChecks() {}
 
@@ -40,13 +48,21 @@ public final class MysqlChecks {
         boolean sees = sharesUser || granted(facts, "PROCESS");
         boolean ends = sharesUser || granted(facts, "CONNECTION ADMIN", "CONNECTION_ADMIN", "SUPER");
         if (sees && ends) {
-            return Finding.ok(MYSQL, "the user can kill statements left behind by stopped commands");
+            boolean anyAccount = sharesUser || !hasSystemUsers(facts) || granted(facts, "SYSTEM_USER");
+            return Finding.ok(
+                    MYSQL,
+                    "the user has the privileges to kill statements left behind by stopped commands"
+                            + (anyAccount ? "" : ", unless their account has SYSTEM_USER, as root does"));
         }
         return Finding.warning(
                 MYSQL,
                 "the user cannot " + (sees ? "kill" : "see") + " statements left behind by stopped commands,"
                         + " so such a run " + (sees ? "waits for them" : "keeps its lock until the lease expires"),
-                "GRANT PROCESS, CONNECTION ADMIN (MySQL: CONNECTION_ADMIN; MariaDB before 10.5: SUPER) ON *.* to the user");
+                "GRANT " + MysqlSessions.PRIVILEGES + " ON *.* to the user");
+    }
+
+    private static boolean hasSystemUsers(MysqlServer facts) {
+        return !facts.version().contains("MariaDB") && !facts.version().startsWith("5.");
     }
 
     private static boolean granted(MysqlServer facts, String... privileges) {

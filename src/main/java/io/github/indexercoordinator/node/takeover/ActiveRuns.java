@@ -183,11 +183,12 @@ final class ActiveRuns implements RunTracker {
     }
 
     /** Earlier sessions are kept, because a statement can outlive its connection. */
-    private void addSessions(Entry run, Set<InetSocketAddress> clients, Set<Session> found) {
+    private void addSessions(Entry run, Set<InetSocketAddress> clients, Optional<Set<Session>> found) {
         if (run.sessions.size() > MAX_SESSIONS) {
             run.sessions.clear();
         }
-        run.sessions.addAll(found);
+        found.ifPresentOrElse(
+                run.sessions::addAll, () -> doubtfulConnections.put(run.job.id(), DatabaseSessions.UNIDENTIFIABLE));
         run.identifiedClients = clients;
         if (runs.containsKey(run.processes.runId())) {
             save(run);

@@ -37,7 +37,7 @@ public final class EarlyTakeover {
     private EarlyTakeover(
             RunRecordFiles files, EventBus bus, LiveConfiguration live, StoreConnections stores, BootClock clock) {
         this.files = files;
-        Optional<DatabaseSessions> database = stores.sessions(clock);
+        Optional<DatabaseSessions> database = stores.sessions();
         Predicate<InetSocketAddress> isLockStore =
                 peer -> database.filter(mysql -> mysql.isDatabase(peer)).isPresent()
                         || stores.redis().all().stream()

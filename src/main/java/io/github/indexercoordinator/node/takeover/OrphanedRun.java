@@ -46,6 +46,7 @@ final class OrphanedRun {
     /** The sessions that existed when the processes had exited, and how often each must still be seen idle. */
     private @Nullable Map<Session, Integer> suspects;
 
+    private boolean leftTableMaintenance;
     private boolean statementsEnded;
     private boolean freed;
     private String waitsFor = "its processes to exit";
@@ -114,6 +115,9 @@ final class OrphanedRun {
     }
 
     private String obstacle() {
+        if (leftTableMaintenance) {
+            return "it left table maintenance running in MySQL, which cannot be killed safely";
+        }
         return node.allowsEarlyTakeover().test(run.job()) ? run.obstacle() : TURNED_OFF;
     }
 
@@ -125,10 +129,11 @@ final class OrphanedRun {
         Set<Session> remaining = narrowSuspects(busy);
         waitsFor = "the statements of the MySQL sessions "
                 + remaining.stream().map(Session::id).sorted().toList();
-        List<Session> own = run.sessions().stream().filter(busy::containsKey).toList();
+        Set<Session> own = run.sessions().stream().filter(busy::containsKey).collect(Collectors.toSet());
         if (!own.isEmpty()) {
-            return Future.join(
-                    own.stream().<Future<?>>map(database::killSession).toList());
+            // Version 0.5 also recorded sessions behind a proxy, where they may be anyone's.
+            return database.canIdentify()
+                    .compose(proved -> proved ? kill(database, own) : leaveToExpire(DatabaseSessions.UNIDENTIFIABLE));
         }
         if (!obstacle().isEmpty()) {
             return leaveToExpire(obstacle());
@@ -141,6 +146,13 @@ final class OrphanedRun {
             return statementsEnded
                     ? free()
                     : leaveToExpire("the MySQL user needs the PROCESS privilege to check for its statements");
+        });
+    }
+
+    private Future<Void> kill(DatabaseSessions database, Set<Session> own) {
+        return database.kill(own).map(remaining -> {
+            leftTableMaintenance |= remaining.inMaintenance().isPresent();
+            return null;
         });
     }
 

@@ -1,9 +1,10 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.guard.TcpConnection;
 import io.vertx.core.Future;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -11,17 +12,11 @@ import java.util.Set;
  * killed, so its session must be killed before the next run starts. Thread-safe.
  */
 public interface DatabaseSessions {
+    /** Explains an empty result of {@link #identify}. */
+    String UNIDENTIFIABLE = "this node cannot identify a job's MySQL sessions, as happens behind a proxy or NAT";
+
     /** Whether this is the database server's address. May block on a name lookup. */
     boolean isDatabase(InetSocketAddress remote);
-
-    /**
-     * Kills the sessions of clients that have exited, and waits until the server no longer lists them.
-     *
-     * @param clients the local addresses of the clients' connections
-     * @param deadline a reading of the boot clock; one attempt is made even if it has passed
-     * @return whether all of them are gone; never fails
-     */
-    Future<Boolean> kill(Set<InetSocketAddress> clients, Duration deadline);
 
     /**
      * One session. A connection that reuses the client's port has a different id.
@@ -30,8 +25,24 @@ public interface DatabaseSessions {
      */
     record Session(long id, String client) {}
 
-    /** The sessions of these local addresses, as far as this node's user may see them. */
-    Future<Set<Session>> identify(Set<InetSocketAddress> clients);
+    /**
+     * The sessions of open connections with these local addresses, as far as this node's user may see them.
+     *
+     * @return empty if the server does not see this host's addresses and ports, so that neither a match nor its absence
+     *     proves anything
+     */
+    Future<Optional<Set<Session>>> identify(Set<InetSocketAddress> clients);
+
+    /**
+     * As {@link #identify}, for the connections of processes that have exited. Ignores a connection that another process
+     * has opened again. Fails if this node's user may not see all sessions.
+     */
+    Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections);
+
+    /** Whether {@link #identify} has a result on this host. */
+    default Future<Boolean> canIdentify() {
+        return identify(Set.of()).map(Optional::isPresent);
+    }
 
     /** The visible sessions, and whether each is running a statement. Fails if a replica has answered. */
     Future<Map<Session, Boolean>> list();
@@ -39,6 +50,15 @@ public interface DatabaseSessions {
     /** Whether the sessions of other users are visible. */
     Future<Boolean> seesAllUsers();
 
-    /** Asks the server to kill a session. Only {@link #list} shows when it has rolled back. */
-    Future<?> killSession(Session session);
+    /**
+     * The sessions that the server still listed.
+     *
+     * @param inMaintenance one of them whose statement must run to its end, because a table would be damaged otherwise
+     */
+    record Remaining(Set<Session> sessions, Optional<Session> inMaintenance) {
+        public static final Remaining NONE = new Remaining(Set.of(), Optional.empty());
+    }
+
+    /** Kills these sessions as far as that damages no table. Repeat it until none remains: a rollback takes time. */
+    Future<Remaining> kill(Set<Session> sessions);
 }

@@ -4,10 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.vertx.mysqlclient.impl.MySQLSocketConnection;
 import io.vertx.mysqlclient.impl.codec.MySQLCodec;
 import io.vertx.sqlclient.SqlConnection;
-import io.vertx.sqlclient.internal.SqlConnectionInternal;
 import java.lang.reflect.Field;
 import java.net.ProtocolException;
 
@@ -31,9 +29,7 @@ final class LocalInfileGuard extends ChannelInboundHandlerAdapter {
 
     /** Must precede the first query. Throws if the client's internals have changed, so that the login fails. */
     static SqlConnection protect(SqlConnection connection) {
-        var physical = (MySQLSocketConnection)
-                ((SqlConnectionInternal) connection).unwrap().unwrap();
-        ChannelPipeline pipeline = physical.socket().channelHandlerContext().pipeline();
+        ChannelPipeline pipeline = MysqlClient.channel(connection).pipeline();
         // At this position, each message is one complete, decrypted packet.
         pipeline.addAfter("packetDecoder", "localInfileGuard", new LocalInfileGuard(pipeline.get(MySQLCodec.class)));
         return connection;

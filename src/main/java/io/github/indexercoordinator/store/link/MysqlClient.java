@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.store.link.ConnectionSettings.connect
 import static io.github.indexercoordinator.store.link.ConnectionSettings.pem;
 
 import io.github.indexercoordinator.config.TlsSettings;
+import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.ClientSSLOptions;
@@ -12,10 +13,12 @@ import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.mysqlclient.MySQLConnectOptions;
 import io.vertx.mysqlclient.SslMode;
+import io.vertx.mysqlclient.impl.MySQLSocketConnection;
 import io.vertx.mysqlclient.spi.MySQLDriver;
 import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.PoolOptions;
 import io.vertx.sqlclient.SqlConnection;
+import io.vertx.sqlclient.internal.SqlConnectionInternal;
 import io.vertx.sqlclient.spi.connection.ConnectionFactory;
 import java.time.Duration;
 import java.util.Objects;
@@ -73,6 +76,13 @@ final class MysqlClient {
         return connectOptions
                 .compose(read -> pool.getConnection().timeout(connectMillis, TimeUnit.MILLISECONDS))
                 .map(LocalInfileGuard::protect);
+    }
+
+    /** The client has no public way to reach a connection's socket. */
+    static Channel channel(SqlConnection connection) {
+        var physical = (MySQLSocketConnection)
+                ((SqlConnectionInternal) connection).unwrap().unwrap();
+        return physical.socket().channelHandlerContext().channel();
     }
 
     /** Never fails, and may be repeated. */

@@ -8,10 +8,12 @@ import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import io.vertx.sqlclient.SqlConnection;
 import io.vertx.sqlclient.Tuple;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -137,10 +139,22 @@ public final class MysqlSession extends Link.Session {
 
     /** Kills another session of the same user. Never fails, since that session may be gone already. */
     public Future<Void> kill(long sessionId) {
-        // A proxy would take a bare number for the id of one of its own clients.
-        return query("KILL CONNECTION (" + sessionId + ")")
+        return query(killStatement(sessionId))
                 .onFailure(cause -> LOG.debug("cannot kill MySQL session {}", sessionId, cause))
                 .transform(done -> Future.succeededFuture());
+    }
+
+    /** On MariaDB, SOFT lets a statement finish if an interruption would damage its table. MySQL skips the comment. */
+    static String killStatement(long sessionId) {
+        // A proxy would take a bare number for the id of one of its own clients.
+        return "KILL /*M! SOFT */ CONNECTION (" + sessionId + ")";
+    }
+
+    /** This host's end of the connection; empty for a Unix socket. */
+    Optional<InetSocketAddress> localAddress() {
+        return MysqlClient.channel(connection).localAddress() instanceof InetSocketAddress local
+                ? Optional.of(local)
+                : Optional.empty();
     }
 
     private Future<RowSet<Row>> limited(Supplier<Future<RowSet<Row>>> statement) {

@@ -1,40 +1,49 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.guard.TcpConnection;
+import io.github.indexercoordinator.guard.TcpTable;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
-import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sessions of other programs with a MySQL server, known by the ends of their connections on this host. To see and to end those of another
- * user, ours needs the privileges PROCESS and CONNECTION ADMIN. May be used from any thread.
+ * The sessions that other programs on this host have with a MySQL server. May be used from any thread.
  */
 public final class MysqlSessions implements DatabaseSessions {
+    /** What a user needs to see and kill the sessions of other users. */
+    public static final String PRIVILEGES = "PROCESS, CONNECTION ADMIN (MySQL: CONNECTION_ADMIN, and SYSTEM_USER if a"
+            + " job's account has it; MariaDB before 10.5: SUPER)";
+
     private static final Logger LOG = LoggerFactory.getLogger(MysqlSessions.class);
-    private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Set<String> MISSING_RIGHTS = Set.of("1227", "1095");
 
     private static final String SEE = """
         SELECT ID AS id, HOST AS host, ID = CONNECTION_ID() AS own,
-          CONCAT(@@global.read_only) IN ('0', 'OFF') AS writable,
+          CONCAT(@@global.read_only) IN ('0', 'OFF') AS writable, @@port AS port, @@hostname AS server,
           COMMAND NOT IN ('Sleep', 'Connect', 'Daemon', 'Binlog Dump', 'Binlog Dump GTID')
                 AND USER <> 'system user' AS busy
         FROM information_schema.PROCESSLIST""";
+
+    /** Only MariaDB runs the text in the comment, here as in {@link MysqlSession#killStatement}. */
+    private static final String STATEMENTS = """
+        SELECT ID AS id, HOST AS host, COALESCE(INFO, '') AS info, COALESCE(STATE, '') AS state,
+          0 /*M! + 1 */ AS soft_kill
+        FROM information_schema.PROCESSLIST WHERE ID IN""";
 
     /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
     private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
@@ -42,82 +51,117 @@ public final class MysqlSessions implements DatabaseSessions {
     private final boolean sameUser;
     private final Vertx vertx;
     private final MysqlLink link;
-    private final BootClock clock;
+    private final TcpTable tcp = new TcpTable(Path.of("/proc"));
     private final AtomicBoolean missingRightsTold = new AtomicBoolean();
 
     /** @param clients the user that they have there; empty: nobody can say */
-    public MysqlSessions(Vertx vertx, MysqlLink link, BootClock clock, String clients) {
+    public MysqlSessions(Vertx vertx, MysqlLink link, String clients) {
         sameUser = clients.equals(link.address().user());
         this.vertx = vertx;
         this.link = link;
-        this.clock = clock;
     }
 
     @Override
     public boolean isDatabase(InetSocketAddress remote) {
         MysqlAddress server = link.address();
         return remote.getPort() == server.port()
-                && addresses(server.host()).anyMatch(address -> same(address, remote.getAddress()));
+                && ClientRoute.resolve(server.host()).anyMatch(address -> same(address, remote.getAddress()));
     }
 
     private static boolean same(InetAddress one, InetAddress other) {
         return one.equals(other) || (one.isLoopbackAddress() && other.isLoopbackAddress());
     }
 
-    private static Stream<InetAddress> addresses(String host) {
-        try {
-            return Stream.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException e) {
-            LOG.debug("cannot resolve {}", host);
-            return Stream.empty();
-        }
+    @Override
+    public Future<Optional<Set<Session>>> identify(Set<InetSocketAddress> clients) {
+        return match(() -> clients);
     }
 
     @Override
-    public Future<Boolean> kill(Set<InetSocketAddress> clients, Duration deadline) {
-        return link.use(this::processList)
-                .compose(sessions -> kill(sessions, clients))
-                .recover(cause -> {
-                    tell(cause);
-                    return Future.succeededFuture(true);
-                })
-                .compose(left -> {
-                    if (!left || clock.now().compareTo(deadline) >= 0) {
-                        return Future.succeededFuture(!left);
-                    }
-                    return vertx.timer(PAUSE.toMillis()).compose(later -> kill(clients, deadline));
-                });
+    public Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections) {
+        Future<?> visible = sameUser ? Future.succeededFuture() : link.query(REQUIRE_PROCESS);
+        return visible.compose(allowed -> match(() -> stillClosed(connections))).onFailure(this::tell);
     }
 
-    private Future<RowSet<Row>> processList(MysqlSession session) {
-        return sameUser ? session.query(SEE) : session.query(REQUIRE_PROCESS).compose(allowed -> session.query(SEE));
+    private Set<InetSocketAddress> stillClosed(Set<TcpConnection> connections) {
+        Set<TcpConnection> open = tcp.all();
+        return connections.stream()
+                .filter(connection -> !open.contains(connection))
+                .map(TcpConnection::local)
+                .collect(Collectors.toSet());
     }
 
-    /** Whether there was one. */
-    private Future<Boolean> kill(RowSet<Row> sessions, Set<InetSocketAddress> clients) {
-        List<Future<?>> killed = new ArrayList<>();
-        sessionsOf(clients, sessions).forEach(session -> killed.add(killSession(session)));
-        return Future.join(killed).transform(all -> Future.succeededFuture(!killed.isEmpty()));
+    private record ProcessList(RowSet<Row> rows, Optional<InetSocketAddress> local) {}
+
+    /** @param clients called after the list was read, on a thread that may block */
+    private Future<Optional<Set<Session>>> match(Supplier<Set<InetSocketAddress>> clients) {
+        return link.use(session -> session.query(SEE).map(rows -> new ProcessList(rows, session.localAddress())))
+                .compose(list -> vertx.executeBlocking(
+                        () -> directRoute(list).map(route -> sessionsOf(clients.get(), route, list.rows())),
+                        /* ordered= */ false));
     }
 
-    @Override
-    public Future<?> killSession(Session session) {
-        LOG.debug("killing session {}, whose client is gone", session.id());
-        // This also fails if the session has just ended.
-        return link.query("KILL CONNECTION " + session.id()).onFailure(this::tell);
+    private Optional<ClientRoute> directRoute(ProcessList list) {
+        return list.rows().stream()
+                .filter(row -> row.getInteger("own") == 1)
+                .findFirst()
+                .map(own -> new ClientRoute(
+                        own.getString("host"),
+                        list.local(),
+                        link.address().port(),
+                        own.getInteger("port"),
+                        own.getString("server")))
+                .filter(route -> route.isDirect(tcp::all));
     }
 
-    @Override
-    public Future<Set<Session>> identify(Set<InetSocketAddress> clients) {
-        return link.query(SEE).map(rows -> sessionsOf(clients, rows));
-    }
-
-    private static Set<Session> sessionsOf(Set<InetSocketAddress> clients, RowSet<Row> rows) {
-        ClientHosts hosts = new ClientHosts(clients, ownHost(rows));
+    private static Set<Session> sessionsOf(Set<InetSocketAddress> clients, ClientRoute route, RowSet<Row> rows) {
         return rows.stream()
                 .map(MysqlSessions::session)
-                .filter(session -> hosts.include(session.client()))
+                .filter(session -> clients.stream().anyMatch(client -> route.shows(session.client(), client)))
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Future<Remaining> kill(Set<Session> sessions) {
+        if (sessions.isEmpty()) {
+            return Future.succeededFuture(Remaining.NONE);
+        }
+        String ids = sessions.stream()
+                .map(session -> Long.toString(session.id()))
+                .collect(Collectors.joining(", ", " (", ")"));
+        // One operation, so that a session has as little time as possible to start another statement before its kill.
+        return link.use(own -> own.query(STATEMENTS + ids)
+                        .map(rows -> rows.stream()
+                                .filter(row -> sessions.contains(session(row)))
+                                .toList())
+                        .compose(rows -> kill(own, rows)))
+                .onFailure(this::tell);
+    }
+
+    private Future<Remaining> kill(MysqlSession own, List<Row> rows) {
+        Set<Session> listed = new HashSet<>();
+        Optional<Session> inMaintenance = Optional.empty();
+        Future<?> killed = Future.succeededFuture();
+        for (Row row : rows) {
+            Session session = session(row);
+            listed.add(session);
+            boolean maintains = TableMaintenance.isRunning(row.getString("info"), row.getString("state"));
+            if (maintains) {
+                inMaintenance = Optional.of(session);
+            }
+            if (!maintains || row.getInteger("soft_kill") == 1) {
+                killed = killed.compose(previous -> kill(own, session));
+            }
+        }
+        return killed.map(new Remaining(listed, inMaintenance));
+    }
+
+    private Future<?> kill(MysqlSession own, Session session) {
+        LOG.debug("killing session {}, whose client is gone", session.id());
+        // This also fails if the session has just ended.
+        return own.query(MysqlSession.killStatement(session.id()))
+                .onFailure(this::tell)
+                .otherwiseEmpty();
     }
 
     private static Session session(Row row) {
@@ -156,61 +200,8 @@ public final class MysqlSessions implements DatabaseSessions {
                     .addKeyValue("cause", cause.getMessage())
                     .log(
                             "cannot kill the MySQL statements of stopped commands, so their locks are held until they"
-                                    + " expire; GRANT PROCESS, CONNECTION ADMIN (MySQL: CONNECTION_ADMIN; MariaDB before 10.5: SUPER) ON *.* TO the user {}",
+                                    + " expire; GRANT " + PRIVILEGES + " ON *.* TO the user {}",
                             link.address().user());
-        }
-    }
-
-    private static String ownHost(RowSet<Row> sessions) {
-        for (Row session : sessions) {
-            if (session.getInteger("own") == 1) {
-                return session.getString("host");
-            }
-        }
-        return "";
-    }
-
-    /**
-     * Clients of this host as the server's process list names them: {@code 10.0.0.7:40312}, or {@code web1.example.com:40312} where the
-     * server looks up names.
-     */
-    private static final class ClientHosts {
-        private final Set<InetSocketAddress> clients;
-        private final String ownName;
-
-        /** @param ownHost what it names a session of our own */
-        ClientHosts(Set<InetSocketAddress> clients, String ownHost) {
-            this.clients = clients;
-            this.ownName = name(ownHost);
-        }
-
-        /** Whether a session is one of the clients'. */
-        boolean include(String host) {
-            String port = host.substring(host.lastIndexOf(':') + 1);
-            return clients.stream()
-                    .filter(client -> port.equals(Integer.toString(client.getPort())))
-                    .anyMatch(client -> isAt(client.getAddress(), name(host)));
-        }
-
-        // An address must be the same. A name must be ours; to look it up would tell what another server knows.
-        private boolean isAt(InetAddress address, String name) {
-            return isAddress(name) ? parsed(name).anyMatch(address::equals) : name.equals(ownName);
-        }
-
-        private static boolean isAddress(String name) {
-            return name.contains(":") || name.matches("[0-9.]+");
-        }
-
-        private static Stream<InetAddress> parsed(String address) {
-            try {
-                return Stream.of(InetAddress.getAllByName(address));
-            } catch (UnknownHostException e) {
-                return Stream.empty();
-            }
-        }
-
-        private static String name(String host) {
-            return host.substring(0, Math.max(0, host.lastIndexOf(':')));
         }
     }
 }

@@ -37,6 +37,16 @@ final class StatusTextTest {
     }
 
     @Test
+    void stoppedRunSaysWhyItKeepsItsLock() {
+        JsonObject job = JsonObject.of("indexer", "tidy", "state", "running", "maintenanceSession", 42);
+
+        String text = String.join(" ", text(JsonObject.of("indexers", JsonArray.of(job))));
+
+        assertThat(text.replaceAll(" +", " "))
+                .contains("tidy stopping", "waiting for OPTIMIZE or REPAIR in MySQL session 42");
+    }
+
+    @Test
     void aDeadNodeIsListedWithoutAProblem() {
         List<String> lines = text(JsonObject.of(
                 "at", "2026-11-20T12:00:00Z",

@@ -57,6 +57,19 @@ final class FleetChecksTest {
                         new MysqlServer("m:1", "11.8", Instant.EPOCH, flush, List.of(grant)), sharesUser)));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "8.4.2, 'PROCESS,CONNECTION_ADMIN', true",
+        "8.4.2, PROCESS, true",
+        "8.4.2, 'PROCESS,CONNECTION_ADMIN,SYSTEM_USER', false",
+        "10.11.6-MariaDB, 'PROCESS, CONNECTION ADMIN', false"
+    })
+    void namesSystemUserWhereMysqlMayNeedIt(String version, String privileges, boolean named) {
+        List<String> grants = List.of("GRANT " + privileges + " ON *.* TO `c`");
+        List<Finding> findings = MysqlChecks.of(new MysqlServer("m:1", version, Instant.EPOCH, 1, grants), false);
+        assertEquals(named, findings.stream().anyMatch(finding -> finding.line().contains("SYSTEM_USER")));
+    }
+
     private static Grade worst(List<Finding> findings) {
         return findings.stream().map(Finding::grade).max(Grade::compareTo).orElseThrow();
     }

@@ -148,6 +148,27 @@ final class OrphanedRunTest {
     }
 
     @Test
+    void freesNothingAfterTableMaintenance() {
+        database.sessions.put(OWN, true);
+        database.inMaintenance.add(OWN);
+        OrphanedRun run = orphan("");
+        assertThat(frees(run)).isFalse();
+        database.sessions.clear();
+        assertThat(frees(run)).isFalse();
+        assertThat(run.isFinished()).isTrue();
+    }
+
+    @Test
+    void distrustsSessionsThatWereRecordedBehindAProxy() {
+        database.sessions.put(OWN, false);
+        database.behindProxy = true;
+        OrphanedRun run = orphan("");
+        assertThat(frees(run)).isFalse();
+        assertThat(database.killed).isEmpty();
+        assertThat(run.isFinished()).isTrue();
+    }
+
+    @Test
     void needsTheProcessPrivilege() {
         database.hasProcessPrivilege = false;
         assertThat(frees(orphan(""))).isFalse();

@@ -1,82 +1,190 @@
 package io.github.indexercoordinator.store.link;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.guard.TcpConnection;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
+import io.github.indexercoordinator.testing.FaultProxy;
+import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
-import io.github.indexercoordinator.time.SystemBootClock;
+import io.github.indexercoordinator.testing.SlowTable;
+import io.github.indexercoordinator.testing.TestLinks;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a user of the database without the privilege PROCESS may end. */
+/** Which sessions a node finds, and which of them it kills. */
 final class MysqlSessionsIT {
+    private static final String OWN_HOST = "SELECT HOST FROM information_schema.PROCESSLIST WHERE ID = CONNECTION_ID()";
+
     private final Vertx vertx = Vertx.vertx();
-
-    @SuppressWarnings("NullAway.Init") // set before each test
-    private String uri;
-
-    @SuppressWarnings("NullAway.Init") // set before each test
-    private MysqlLink command;
-
-    @SuppressWarnings("NullAway.Init") // set before each test
-    private MysqlLink ours;
-
-    @BeforeEach
-    void open() throws Exception {
-        MariadbProcess mariadb = MariadbProcess.shared();
-        MysqlProbe admin = new MysqlProbe(vertx, mariadb.uri("shop"));
-        admin.tell("CREATE OR REPLACE USER poor@'127.0.0.1'");
-        admin.tell("GRANT SELECT ON shop.* TO poor@'127.0.0.1'");
-        uri = mariadb.uri("shop").replace("test@", "poor@");
-        command = link();
-        ours = link();
-    }
-
-    private MysqlLink link() {
-        MysqlAddress address = new MysqlAddress(
-                uri, () -> "", TlsSettings.STANDARD, Duration.ofSeconds(5), Duration.ofMinutes(5), "test");
-        return new MysqlLink(vertx, address, new Random(1), LinkListener.NONE, session -> Future.succeededFuture());
-    }
 
     @AfterEach
     void close() {
-        answer(command.close());
-        answer(ours.close());
         answer(vertx.close());
     }
 
-    /** Whether the command's session is known to be gone. */
-    private boolean ended(String clientsUser) {
-        String host = answer(
-                        command.query("SELECT HOST FROM information_schema.PROCESSLIST WHERE ID = CONNECTION_ID()"))
-                .iterator()
-                .next()
-                .getString(0);
-        int port = Integer.parseInt(host.substring(host.lastIndexOf(':') + 1));
-        SystemBootClock clock = SystemBootClock.ofThisHost();
-        MysqlSessions sessions = new MysqlSessions(vertx, ours, clock, clientsUser);
-        return answer(sessions.kill(
-                Set.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
-                clock.now().plusSeconds(1)));
+    private MysqlSessions sessions(String uri, String clientsUser) {
+        MysqlAddress address = new MysqlAddress(
+                uri, () -> "", TlsSettings.STANDARD, Duration.ofSeconds(5), Duration.ofMinutes(5), "test");
+        MysqlLink link =
+                new MysqlLink(vertx, address, new Random(1), LinkListener.NONE, session -> Future.succeededFuture());
+        return new MysqlSessions(vertx, TestLinks.closedWith(vertx, link, MysqlLink::close), clientsUser);
+    }
+
+    private String uriOfUserWith(String grant, MariadbProcess server) throws Exception {
+        try (MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"))) {
+            admin.tell("DROP USER IF EXISTS poor@'127.0.0.1'; CREATE USER poor@'127.0.0.1'");
+            admin.tell("GRANT " + grant + " TO poor@'127.0.0.1'");
+        }
+        return server.uri("shop").replace("test@", "poor@");
+    }
+
+    private static Session sessionOf(MysqlProbe client) throws Exception {
+        return new Session(Long.parseLong(client.tell("SELECT CONNECTION_ID()")), client.tell(OWN_HOST));
+    }
+
+    private static InetSocketAddress addressOf(Session session) {
+        return new InetSocketAddress(
+                "127.0.0.1", Integer.parseInt(session.client().replaceFirst(".*:", "")));
+    }
+
+    /** A connection that has this session's local address, but is not open. */
+    private static Set<TcpConnection> closed(Session session) {
+        return Set.of(new TcpConnection(addressOf(session), new InetSocketAddress("127.0.0.1", 1)));
     }
 
     @Test
-    void thoseOfItsOwn() {
-        assertEquals(true, ended("poor"));
+    void withoutTheProcessPrivilegeOnlyItsOwnUsersSessionsAreKnown() throws Exception {
+        String uri = uriOfUserWith("SELECT, CREATE ON shop.*", MariadbProcess.shared());
+        Session command = sessionOf(new MysqlProbe(vertx, uri));
+        MysqlSessions sameUser = sessions(uri, "poor");
+
+        assertThatThrownBy(() -> answer(sessions(uri, "magento").identifyClosed(closed(command))))
+                .hasMessageContaining("PROCESS");
+        assertThat(answer(sameUser.identifyClosed(closed(command)))).contains(Set.of(command));
+        eventually(
+                "it is killed",
+                () -> answer(sameUser.kill(Set.of(command))).sessions().isEmpty());
     }
 
     @Test
-    void ofOthersItKnowsNothing() {
-        assertEquals(false, ended("magento"));
+    void reusedPortOrIdIsSpared() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        MysqlProbe other = new MysqlProbe(vertx, server.uri("shop"));
+        Session session = sessionOf(other);
+        MysqlSessions sessions = sessions(server.uri("shop"), "");
+        TcpConnection open = new TcpConnection(addressOf(session), new InetSocketAddress("127.0.0.1", server.port()));
+
+        assertThat(answer(sessions.identifyClosed(Set.of(open)))).contains(Set.of());
+        assertThat(answer(sessions.kill(Set.of(new Session(session.id(), "127.0.0.1:1"))))
+                        .sessions())
+                .isEmpty();
+        assertThat(other.tell("SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
+    void behindAProxyAMatchingPortProvesNothing() throws Exception {
+        try (FaultProxy proxy =
+                new FaultProxy("127.0.0.1", MariadbProcess.shared().port())) {
+            String uri = MariadbProcess.uri(proxy.port(), "shop");
+            Session other = sessionOf(new MysqlProbe(vertx, uri));
+            MysqlSessions sessions = sessions(uri, "");
+
+            assertThat(answer(sessions.identify(Set.of(addressOf(other))))).isEmpty();
+            assertThat(answer(sessions.identifyClosed(closed(other)))).isEmpty();
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void findsClientsByNameThroughTcpAndThroughASocketFile() throws Exception {
+        try (MariadbProcess server = new MariadbProcess("--skip-name-resolve=0").start()) {
+            Session command = sessionOf(new MysqlProbe(vertx, server.uri("shop").replace("test@", "root@")));
+            String root = "mysql://root@127.0.0.1:" + server.port() + "/shop";
+            assertThat(command.client()).startsWith("localhost:");
+
+            for (String uri : List.of(root, root + "?socket=" + server.socket())) {
+                assertThat(answer(sessions(uri, "").identify(Set.of(addressOf(command)))))
+                        .as(uri)
+                        .contains(Set.of(command));
+            }
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void warningNamesThePrivilegeThatAnAdministratorsSessionNeeds() throws Exception {
+        try (MariadbProcess server = MariadbProcess.mysql84().start();
+                LogCapture log = new LogCapture(MysqlSessions.class)) {
+            MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
+            MysqlSessions sessions = sessions(uriOfUserWith("SELECT, PROCESS, CONNECTION_ADMIN ON *.*", server), "");
+            Set<Session> command = Set.of(sessionOf(new MysqlProbe(vertx, server.uri("shop"))));
+
+            assertThat(answer(sessions.kill(command)).sessions()).isEqualTo(command);
+            assertThat(log.messages(Level.WARN)).anyMatch(line -> line.contains("SYSTEM_USER"));
+
+            admin.tell("GRANT SYSTEM_USER ON *.* TO poor@'127.0.0.1'");
+            MysqlSessions granted = sessions(server.uri("shop").replace("test@", "poor@"), "");
+            eventually(
+                    "it is killed",
+                    () -> answer(granted.kill(command)).sessions().isEmpty());
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {"MariaDB", "MariaDB 10.2", "MySQL 8.0", "MySQL 8.4"})
+    void killDamagesNoTable(String product) throws Exception {
+        try (MariadbProcess server = server(product).start()) {
+            MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
+            SlowTable table = new SlowTable(admin, 8_000);
+            admin.tell("CREATE PROCEDURE tidy() BEGIN PREPARE s FROM 'repair local table big'; EXECUTE s; END");
+            MysqlSessions sessions = sessions(server.uri("shop"), "");
+
+            for (String statement : List.of(
+                    "/* nightly */ optimize NO_WRITE_TO_BINLOG table big",
+                    "CALL tidy()",
+                    "ALTER TABLE big DISABLE KEYS; ALTER TABLE big ENABLE KEYS")) {
+                MysqlProbe client = new MysqlProbe(vertx, server.uri("shop"));
+                Session session = sessionOf(client);
+                var unused = vertx.executeBlocking(() -> client.tell(statement), false);
+                table.awaitRebuild();
+
+                Optional<Session> spared =
+                        answer(sessions.kill(Set.of(session))).inMaintenance();
+
+                table.assertIntact();
+                assertThat(spared).as(statement).contains(session);
+                eventually(
+                        "it is killed afterwards",
+                        () -> answer(sessions.kill(Set.of(session))).sessions().isEmpty());
+            }
+        }
+    }
+
+    private static MariadbProcess server(String product) {
+        return switch (product) {
+            case "MariaDB 10.2" -> MariadbProcess.old();
+            case "MySQL 8.0" -> MariadbProcess.mysql80();
+            case "MySQL 8.4" -> MariadbProcess.mysql84();
+            default -> new MariadbProcess();
+        };
     }
 }

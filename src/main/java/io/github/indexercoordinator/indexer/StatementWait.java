@@ -1,0 +1,176 @@
+package io.github.indexercoordinator.indexer;
+
+import io.github.indexercoordinator.guard.TcpConnection;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.MaintenanceWait;
+import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Remaining;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Kills the database sessions of a run whose processes have exited, and waits until they are gone, the lease has ended
+ * or an operator has freed the lock. The lease is renewed only while a session is seen in table maintenance, which cannot
+ * be interrupted. Use it from the host's context.
+ */
+final class StatementWait {
+    private static final Logger LOG = LoggerFactory.getLogger(StatementWait.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    /** Table maintenance can take hours. */
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final WorkHost host;
+    private final DatabaseSessions database;
+    private final Lease lease;
+    private final String lock;
+    private final LastRun run;
+    private final RunConnections connections;
+    private final Set<Session> sessions;
+    private final Set<TcpConnection> unidentified;
+    private final Promise<Void> done = Promise.promise();
+
+    private Optional<Session> inMaintenance = Optional.empty();
+    private boolean unidentifiable;
+    private boolean maintenanceLogged;
+    private boolean leaseLost;
+    private Duration nextLockCheck;
+
+    /** @param lease must be stopped */
+    StatementWait(WorkHost host, Lease lease, String lock, LastRun run, RunConnections connections) {
+        this.host = host;
+        this.lease = lease;
+        this.lock = lock;
+        this.run = run;
+        this.connections = connections;
+        database = host.database().orElseThrow();
+        // In this order, a connection that is being identified appears in at least one of the two.
+        unidentified = new HashSet<>(connections.unidentified());
+        sessions = new HashSet<>(connections.sessions());
+        nextLockCheck = host.clock().now().plus(SLOW_POLL_INTERVAL);
+    }
+
+    /** Completes when the locks may be released. Makes one attempt even if the lease has ended. Never fails. */
+    Future<Void> start() {
+        poll();
+        return done.future();
+    }
+
+    /** The sessions are still killed, but the lease is not renewed again. */
+    void leaseLost() {
+        leaseLost = true;
+        lease.stop();
+    }
+
+    private void poll() {
+        Future.succeededFuture()
+                .compose(now -> identify())
+                .compose(identified -> kill())
+                .compose(killed -> wasFreed())
+                .onComplete(freed -> pollAgainOrEnd(Boolean.TRUE.equals(freed.result())));
+    }
+
+    private Future<?> identify() {
+        if (unidentified.isEmpty() || unidentifiable) {
+            return Future.succeededFuture();
+        }
+        return host.onContext(database.identifyClosed(Set.copyOf(unidentified)))
+                .andThen(found -> {
+                    if (found.succeeded()) {
+                        identified(found.result());
+                    }
+                })
+                .otherwiseEmpty();
+    }
+
+    private void identified(Optional<Set<Session>> found) {
+        if (found.isEmpty() && connections.wereCutOff()) {
+            unidentifiable = true;
+            describe(LOG.atWarn())
+                    .log("the stopped run keeps its lock until it expires: " + DatabaseSessions.UNIDENTIFIABLE);
+        } else {
+            found.ifPresent(sessions::addAll);
+            unidentified.clear();
+        }
+    }
+
+    private Future<?> kill() {
+        if (sessions.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return host.onContext(database.kill(Set.copyOf(sessions)))
+                .otherwise(unknown -> new Remaining(Set.copyOf(sessions), Optional.empty()))
+                .andThen(remaining -> killed(remaining.result()));
+    }
+
+    private void killed(Remaining remaining) {
+        sessions.retainAll(remaining.sessions());
+        inMaintenance = remaining.inMaintenance();
+        if (inMaintenance.isEmpty() || leaseLost) {
+            lease.stop();
+            return;
+        }
+        long session = inMaintenance.get().id();
+        if (!maintenanceLogged) {
+            maintenanceLogged = true;
+            describe(LOG.atWarn())
+                    .addKeyValue("session", session)
+                    .log("waiting for the stopped run's table maintenance, because killing it could damage the table");
+        }
+        lease.resume(ledger -> MaintenanceWait.record(ledger, run, session));
+    }
+
+    private boolean sessionsAreGone() {
+        return sessions.isEmpty() && unidentified.isEmpty();
+    }
+
+    private Future<Boolean> wasFreed() {
+        Duration now = host.clock().now();
+        if (sessionsAreGone() || now.compareTo(nextLockCheck) < 0) {
+            return Future.succeededFuture(false);
+        }
+        nextLockCheck = now.plus(SLOW_POLL_INTERVAL);
+        return host.onContext(new LockOperations(host.stores()).status(lock)).map(this::wasFreed);
+    }
+
+    /** A revocation raises the fencing token. A store that has merely lost the lock does not. */
+    private boolean wasFreed(LockStatus status) {
+        return status.storeErrors().isEmpty()
+                && status.ledger().fence() > run.fence()
+                && status.holders().values().stream()
+                        .flatMap(Optional::stream)
+                        .noneMatch(
+                                holder -> OwnerToken.runId(holder.ownerToken()).equals(run.id()));
+    }
+
+    private void pollAgainOrEnd(boolean freed) {
+        if (!sessionsAreGone()) {
+            boolean expired = host.clock().now().compareTo(lease.validUntil()) >= 0;
+            if (!expired && !freed) {
+                boolean slow = unidentifiable || inMaintenance.isPresent();
+                host.timers().after(slow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
+                return;
+            }
+            describe(LOG.atError())
+                    .log("the command's statements may still be running in the database; its lock "
+                            + (expired ? "has expired" : "was freed"));
+        }
+        lease.stop();
+        done.complete();
+    }
+
+    private LoggingEventBuilder describe(LoggingEventBuilder event) {
+        return event.addKeyValue("indexer", lock).addKeyValue("run", run.id());
+    }
+}

@@ -1,0 +1,91 @@
+package io.github.indexercoordinator.store.link;
+
+import io.github.indexercoordinator.config.host.HostName;
+import io.github.indexercoordinator.guard.TcpConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * How the server sees one of this node's own sessions, which shows how it sees the other clients on this host. The
+ * process list names a client {@code 10.0.0.7:40312}, or {@code web1.example.com:40312} if the server resolves names.
+ *
+ * @param listed our session's client in the process list
+ * @param local our end of that session; empty for a Unix socket
+ * @param port the port in {@code mysql.uri}
+ * @param serverPort the port on which the server listens
+ * @param serverName the server's host name
+ */
+record ClientRoute(String listed, Optional<InetSocketAddress> local, int port, int serverPort, String serverName) {
+    private static final String LOCALHOST = "localhost";
+
+    /**
+     * Whether the server sees the addresses and ports of this host's clients. Behind a proxy or NAT, it sees the
+     * intermediary's instead. May block on a name lookup.
+     *
+     * @param open the TCP connections of this host
+     */
+    boolean isDirect(Supplier<Set<TcpConnection>> open) {
+        if (local.isEmpty()) {
+            // Jobs reach the server by TCP, so it must be the one that has this port on this host.
+            return listed.equals(LOCALHOST) && serverPort == port && serverName.equals(HostName.current());
+        }
+        InetSocketAddress own = local.get();
+        return hasPort(listed, own) && isOwnHost(own.getAddress()) && !isSharedWithProxy(own, open);
+    }
+
+    /** NAT usually keeps the port, so the host must be ours too. */
+    private boolean isOwnHost(InetAddress own) {
+        String host = hostOf(listed);
+        if (isAddress(host)) {
+            return resolve(host).anyMatch(own::equals);
+        }
+        // Debian's hosts file maps a server's own name to a loopback address.
+        return resolve(host)
+                .anyMatch(address -> address.equals(own)
+                        || (address.isLoopbackAddress() && (own.isLoopbackAddress() || !host.startsWith(LOCALHOST))));
+    }
+
+    /** A proxy on this host can get our local port for its own connection, because that has another destination. */
+    private boolean isSharedWithProxy(InetSocketAddress own, Supplier<Set<TcpConnection>> open) {
+        return serverPort != port
+                && open.get().stream()
+                        .anyMatch(other ->
+                                other.local().equals(own) && other.remote().getPort() == serverPort);
+    }
+
+    /** Whether an entry of the process list is this local client. Means nothing unless the route is direct. */
+    boolean shows(String entry, InetSocketAddress client) {
+        if (!hasPort(entry, client)) {
+            return false;
+        }
+        String host = hostOf(entry);
+        return isAddress(host) ? resolve(host).anyMatch(client.getAddress()::equals) : host.equals(hostOf(listed));
+    }
+
+    private static boolean hasPort(String entry, InetSocketAddress client) {
+        return entry.endsWith(":" + client.getPort());
+    }
+
+    private static String hostOf(String entry) {
+        int colon = entry.lastIndexOf(':');
+        return colon < 0 ? entry : entry.substring(0, colon);
+    }
+
+    private static boolean isAddress(String host) {
+        return host.contains(":") || host.matches("[0-9.]+");
+    }
+
+    /** Empty if the name is unknown. */
+    static Stream<InetAddress> resolve(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            return Stream.empty();
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.FaultProxy;
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.NodeProcess;
+import io.github.indexercoordinator.testing.SlowTable;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Stops runs whose sessions must not be killed: they maintain a table, or a proxy hides whose they are. */
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+@SuppressWarnings("NullAway.Init") // each test starts its own server
+final class StoppedRunSessionsIT {
+    private static final String SLEEP = "DO SLEEP(600)";
+    private static final String LOCK = " FROM indexer_lock WHERE name = 'indexer_lock:work'";
+
+    private final Vertx vertx = Vertx.vertx();
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final Path folder;
+    private MariadbProcess server;
+    private MysqlProbe mysql;
+    private NodeProcess node;
+    private String settings;
+    private int port;
+
+    StoppedRunSessionsIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable each : started) {
+            each.close();
+        }
+        answer(vertx.close());
+    }
+
+    private void startServer(String product) throws Exception {
+        server = product.equals("MySQL") ? MariadbProcess.mysql84() : new MariadbProcess();
+        started.push(server);
+        port = server.start().port();
+        mysql = new MysqlProbe(vertx, server.uri("shop"));
+    }
+
+    private void startServerBehindProxy() throws Exception {
+        startServer("MariaDB");
+        FaultProxy proxy = new FaultProxy("127.0.0.1", port);
+        started.push(proxy);
+        port = proxy.port();
+    }
+
+    /** Only the job's first run sends the statement. It then exits like PHP after a fatal error. */
+    private void run(String statement, String ttl, String timeout) throws Exception {
+        Files.writeString(folder.resolve("job"), """
+                mkdir first || exec mkdir second
+                %s --no-defaults -utest -h127.0.0.1 -P%d shop -e '%s'
+                exit 255
+                """.formatted(server.client(), port, statement));
+        settings = """
+                redis: { topology: none }
+                mysql: { uri: '%s' }
+                lock: { ttl: %s, heartbeat: 500ms, killGrace: 1s }
+                jobs:
+                  work: { command: sh job, directory: %s, timeout: %s, earlyTakeover: true, whenBusy: queue }
+                """.formatted(MariadbProcess.uri(port, "shop"), ttl, folder, timeout);
+        startNode();
+        request("POST", "triggers/work");
+    }
+
+    private void startNode() throws Exception {
+        NodeProcess next = NodeProcess.start("web1", folder, settings);
+        started.push(() -> next.process().destroyForcibly().waitFor());
+        next.awaitReady();
+        node = next;
+    }
+
+    private void crashOnceRecorded(String text) throws Exception {
+        Path active = folder.resolve("state/indexer-coordinator/active");
+        String runId = mysql.tell("SELECT RIGHT(owner, 16)" + LOCK);
+        eventually("the node has recorded " + text, () -> {
+            try (Stream<Path> directories = Files.list(active)) {
+                Path file = directories.findFirst().orElse(active).resolve(runId);
+                return Files.exists(file) && Files.readString(file).contains(text);
+            }
+        });
+        node.process().destroyForcibly().waitFor();
+        startNode();
+    }
+
+    @CanIgnoreReturnValue
+    private String request(String method, String path) throws Exception {
+        HttpResponse<String> response = http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + "/api/" + path))
+                        .header("Authorization", "Bearer " + NodeProcess.TOKEN)
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+        return response.body();
+    }
+
+    private String command(String name) throws Exception {
+        try (CoordinatorProcess command = CoordinatorProcess.start(folder, "-c", "web1.yaml", name)) {
+            var unused = command.exitCode();
+            return command.out().replaceAll("\\s+", " ");
+        }
+    }
+
+    private JsonObject status() throws Exception {
+        return new JsonObject(request("GET", "status")).getJsonArray("indexers").getJsonObject(0);
+    }
+
+    private void awaitMaintenanceWait() throws Exception {
+        eventually("status names the session", () -> status().getValue("maintenanceSession") != null);
+    }
+
+    private void awaitLog(String text) throws Exception {
+        eventually(
+                text, Duration.ofMinutes(2), () -> node.lastLines(200).stream().anyMatch(line -> line.contains(text)));
+    }
+
+    private boolean isLocked() throws Exception {
+        return mysql.tell("SELECT owner <> '' AND expires_at > UNIX_TIMESTAMP(NOW(6)) * 1000000" + LOCK)
+                .equals("1");
+    }
+
+    private long expiry() throws Exception {
+        return Long.parseLong(mysql.tell("SELECT expires_at" + LOCK));
+    }
+
+    private void awaitSecondRun() throws Exception {
+        request("POST", "triggers/work");
+        eventually("the next run starts", () -> Files.exists(folder.resolve("second")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MariaDB, timeout", "MySQL, cancel"})
+    void lockIsRenewedUntilTableMaintenanceHasEnded(String product, String cause) throws Exception {
+        startServer(product);
+        SlowTable table = new SlowTable(mysql, 99_000);
+        run("OPTIMIZE TABLE big", "10m", cause.equals("timeout") ? "1s" : "1h");
+        table.awaitRebuild();
+        if (cause.equals("cancel")) {
+            request("POST", "cancellations/work");
+        }
+
+        awaitMaintenanceWait();
+        long first = expiry();
+        eventually("the lease is renewed", () -> expiry() > first);
+        eventually("the lock is released", Duration.ofMinutes(2), () -> !isLocked());
+
+        assertThat(table.isRebuilding()).isFalse();
+        table.assertIntact();
+        awaitLog(cause.equals("timeout") ? "timed-out" : "lock-lost");
+    }
+
+    @Test
+    void forcedReleaseEndsTheWait() throws Exception {
+        startServer("MySQL");
+        SlowTable table = new SlowTable(mysql, 99_000);
+        run("REPAIR TABLE big", "10m", "1s");
+        awaitMaintenanceWait();
+
+        request("DELETE", "locks/work?now=true");
+
+        awaitSecondRun();
+        assertThat(table.isRebuilding()).isTrue();
+    }
+
+    @Test
+    void restartedNodeSparesTableMaintenanceAndFreesNothing() throws Exception {
+        startServer("MySQL");
+        SlowTable table = new SlowTable(mysql, 99_000);
+        run("OPTIMIZE TABLE big", "10m", "1h");
+        table.awaitRebuild();
+
+        crashOnceRecorded("client");
+
+        table.assertIntact();
+        awaitLog("no early takeover");
+        assertThat(isLocked()).isTrue();
+    }
+
+    @Test
+    void behindAProxyAStoppedRunKeepsItsLockUntilTheExpiry() throws Exception {
+        startServerBehindProxy();
+        run(SLEEP, "10s", "1h");
+        eventually("the statement runs", () -> mysql.runs(SLEEP));
+        request("POST", "cancellations/work");
+        long expiry = expiry();
+
+        awaitSecondRun();
+
+        assertThat(Files.getLastModifiedTime(folder.resolve("second")).toMillis())
+                .as("the node's lease ends slightly before the store's")
+                .isGreaterThan(expiry / 1000 - 2000);
+    }
+
+    @Test
+    void behindAProxyARunThatEndsByItselfIsReleased() throws Exception {
+        startServerBehindProxy();
+        run("DO SLEEP(2)", "10m", "1h");
+        eventually("the statement runs", () -> mysql.runs("SLEEP"));
+
+        awaitSecondRun();
+
+        assertThat(command("doctor")).contains("cannot identify", "until the lease expires");
+    }
+
+    @Test
+    void behindAProxyARestartedNodeFreesNothing() throws Exception {
+        startServerBehindProxy();
+        run(SLEEP, "10m", "1h");
+        eventually("the statement runs", () -> mysql.runs(SLEEP));
+
+        crashOnceRecorded("cannot identify");
+
+        awaitLog("no early takeover");
+        assertThat(isLocked()).isTrue();
+    }
+}
