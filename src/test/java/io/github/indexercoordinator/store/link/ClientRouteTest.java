@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.host.HostName;
 import io.github.indexercoordinator.guard.TcpConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ClientRouteTest {
-    private static final InetSocketAddress LOCAL = new InetSocketAddress("127.0.0.1", 40000);
+    private static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 40000);
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -33,7 +34,7 @@ final class ClientRouteTest {
     @Test
     void localProxyThatHappensToUseOurPortProvesNothing() {
         ClientRoute route = new ClientRoute("127.0.0.1:40000", Optional.of(LOCAL), 6033, 3306, "db");
-        TcpConnection ofProxy = new TcpConnection(LOCAL, new InetSocketAddress("127.0.0.1", 3306));
+        TcpConnection ofProxy = new TcpConnection(LOCAL, new InetSocketAddress(InetAddress.getLoopbackAddress(), 3306));
 
         assertThat(route.isDirect(() -> Set.of(ofProxy))).isFalse();
         assertThat(route.isDirect(Set::of)).as("a forwarded port").isTrue();

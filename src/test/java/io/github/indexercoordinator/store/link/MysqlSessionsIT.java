@@ -17,6 +17,7 @@ import io.github.indexercoordinator.testing.SlowTable;
 import io.github.indexercoordinator.testing.TestLinks;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -62,12 +63,14 @@ final class MysqlSessionsIT {
 
     private static InetSocketAddress addressOf(Session session) {
         return new InetSocketAddress(
-                "127.0.0.1", Integer.parseInt(session.client().replaceFirst(".*:", "")));
+                InetAddress.getLoopbackAddress(),
+                Integer.parseInt(session.client().replaceFirst(".*:", "")));
     }
 
     /** A connection that has this session's local address, but is not open. */
     private static Set<TcpConnection> closed(Session session) {
-        return Set.of(new TcpConnection(addressOf(session), new InetSocketAddress("127.0.0.1", 1)));
+        return Set.of(
+                new TcpConnection(addressOf(session), new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
     }
 
     @Test
@@ -90,7 +93,8 @@ final class MysqlSessionsIT {
         MysqlProbe other = new MysqlProbe(vertx, server.uri("shop"));
         Session session = sessionOf(other);
         MysqlSessions sessions = sessions(server.uri("shop"), "");
-        TcpConnection open = new TcpConnection(addressOf(session), new InetSocketAddress("127.0.0.1", server.port()));
+        TcpConnection open = new TcpConnection(
+                addressOf(session), new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
 
         assertThat(answer(sessions.identifyClosed(Set.of(open)))).contains(Set.of());
         assertThat(answer(sessions.kill(Set.of(new Session(session.id(), "127.0.0.1:1"))))
