@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Suspensions;
@@ -137,12 +138,15 @@ public final class MissedRunRule extends JobRule {
 
     /**
      * Whether no start, end or cancellation has made up for the trigger. A run that was in progress during the outage does
-     * so only with its end, because the store may still show a run that had ended before.
+     * so only with its end, because the store may still show a run that had ended before. It never does so if the
+     * trigger would have been queued.
      */
     public static boolean isOutstanding(JobStatus job, Instant missed, Instant now) {
+        boolean queues = job.settings().whenBusy() == WhenBusy.QUEUE;
+        long started = job.runs().startedAtMillis();
+        long coveredUntil = queues ? started : Math.max(started, job.runs().endedAtMillis());
         return missed.plus(SHOWN_FOR).isAfter(now)
                 && missed.isAfter(Cancellation.lastTime(job.lock().ledger()))
-                && missed.toEpochMilli()
-                        > Math.max(job.runs().startedAtMillis(), job.runs().endedAtMillis());
+                && missed.toEpochMilli() > coveredUntil;
     }
 }

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,29 @@ final class RefusedTriggerTest {
         fleet.advanceSeconds(60);
 
         assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"skip", "queue"})
+    void runThatStartedBeforeTheTriggerCoversItUnlessTheJobQueues(String whenBusy) throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { whenBusy: " + whenBusy + " } }");
+        fleet.trigger("web2", "a", "earlier");
+        fleet.advanceSeconds(1);
+        fleet.store().silent = true;
+        fleet.job("web1", "a").trigger(new Trigger("a", Optional.of("new"), "test"), decision -> {});
+        fleet.advanceSeconds(1);
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(24);
+        fleet.store().silent = false;
+        fleet.advanceSeconds(60);
+
+        assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
+        assertThat(shop.problems()).isEqualTo(whenBusy.equals("queue") ? List.of("missed-run a") : List.of());
+
+        fleet.trigger("web2", "a", "later");
+        fleet.exit(1, 0);
+        fleet.advanceSeconds(30);
         assertThat(shop.problems()).isEmpty();
     }
 
