@@ -249,6 +249,7 @@ JobDetails:
     node: { type: string }
     done: { type: boolean, description: "Whether the run for `triggerId` has completed with any outcome, or was cancelled." }
     skipped: { type: boolean, description: "Whether `triggerId` was skipped during another trigger's run. `done` then refers to that run." }
+    waitedForLastRun: { type: boolean, description: "Whether `triggerId` was still waiting for a run when `lastRun` started." }
     cancelledBy: { type: [string, "null"], description: "The operator who cancelled the trigger `triggerId`." }
 
 Status:

@@ -140,7 +140,7 @@ paths:
         - name: triggerId
           in: query
           schema: { type: string }
-          description: Adds `done`, `skipped` and `cancelledBy` to the response.
+          description: Adds `done`, `skipped`, `waitedForLastRun` and `cancelledBy` to the response.
       responses:
         "200":
           description: OK

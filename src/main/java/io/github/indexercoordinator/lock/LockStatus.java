@@ -177,6 +177,17 @@ public record LockStatus(
         return SkippedIds.contains(ledger, TriggerRequest.key(triggerId));
     }
 
+    /**
+     * Whether the trigger with this id was already waiting when the last run started, and no earlier run has answered
+     * it. A skipped id wants the token of the run that skipped it, so this needs no mark from the node.
+     */
+    public boolean waitedForLastRun(String triggerId) {
+        Long want = ledger.triggerIds().get(TriggerRequest.key(triggerId));
+        return want != null
+                && want < ledger.fence()
+                && (want > ledger.settledFence() || want > RunStats.lastArchivedFence(ledger));
+    }
+
     /** Who cancelled the trigger with this id. It then counts as {@link #isSettled} without a completed run. */
     public Optional<String> cancelledBy(String triggerId) {
         return Optional.ofNullable(ledger.triggerIds().get(TriggerRequest.key(triggerId)))

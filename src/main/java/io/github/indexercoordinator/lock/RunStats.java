@@ -68,6 +68,11 @@ public record RunStats(
         return ledger.get(FIELD, fence);
     }
 
+    /** The fencing token of the newest run in the stored summary; 0 if there is none. */
+    static long lastArchivedFence(Ledger ledger) {
+        return ledger.get(FIELD).map(LedgerField.Tagged::fence).orElse(0L);
+    }
+
     /** Adds the last run to the stored summary, before the next run replaces it. */
     static Ledger archiveLastRun(Ledger ledger) {
         RunInfo last = ledger.last().info();

@@ -25,6 +25,7 @@ import java.util.Optional;
  *     or if it was read through a node
  * @param done whether such a run has completed
  * @param skipped whether the trigger was skipped during another trigger's run
+ * @param waitedForLastRun whether the trigger was waiting when the newest run started, whichever id that run carries
  * @param cancelledBy the operator who cancelled the trigger, which also makes it done
  * @param retryPending whether the job's last failure is not final yet
  * @param lost whether the ledger has neither the trigger nor a pending run that would answer it
@@ -36,6 +37,7 @@ record TriggerState(
         Optional<Long> wanted,
         boolean done,
         boolean skipped,
+        boolean waitedForLastRun,
         Optional<String> cancelledBy,
         boolean retryPending,
         boolean lost) {
@@ -63,6 +65,7 @@ record TriggerState(
                 wanted,
                 wanted.isPresent() && status.isSettled(triggerId),
                 wanted.isPresent() && status.wasSkipped(triggerId),
+                wanted.isPresent() && status.waitedForLastRun(triggerId),
                 wanted.flatMap(known -> status.cancelledBy(triggerId)),
                 retryPending,
                 wanted.isEmpty() && !ledger.hasPendingRun());
@@ -119,6 +122,7 @@ record TriggerState(
                 Optional.empty(),
                 done,
                 Boolean.TRUE.equals(status.getValue("skipped")),
+                Boolean.TRUE.equals(status.getValue("waitedForLastRun")),
                 Optional.ofNullable(status.getString("cancelledBy")),
                 retryPending,
                 lost);

@@ -223,6 +223,9 @@ final class TriggerWait {
         stored |= state.accepted();
         if (state.skipped()) {
             state.wanted().ifPresent(run::skippedDuring);
+        } else if (state.waitedForLastRun() && answers.skippedAs(SkipReason.HELD)) {
+            // A node also answers "held" if an id is resent during the run that it was queued for.
+            state.last().map(ObservedRun::fence).ifPresent(run::queued);
         }
         boolean skipped = skip(Optional.of(state)).isPresent() && !run.following();
         if (!skipped) {

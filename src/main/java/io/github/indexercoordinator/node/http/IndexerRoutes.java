@@ -78,6 +78,7 @@ public final class IndexerRoutes implements HttpRoutes {
                     JsonObject json = LockJson.write(status);
                     triggerId.ifPresent(id -> json.put("done", status.isSettled(id))
                             .put("skipped", status.wasSkipped(id))
+                            .put("waitedForLastRun", status.waitedForLastRun(id))
                             .put("cancelledBy", status.cancelledBy(id).orElse(null)));
                     return json;
                 })

@@ -209,6 +209,18 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
+    void resentQueuedIdFollowsItsRunThroughANodesApi() {
+        JsonObject lastRun = JsonObject.of("fence", FENCE, "triggerId", "other", "source", "cli");
+        state = Future.succeededFuture(
+                TriggerState.of(JsonObject.of("held", true, "waitedForLastRun", true, "lastRun", lastRun)));
+        wait.published(1);
+        receive(skipped("held"));
+        assertWaitsFor(600);
+        receive(released(FENCE, "failed").put("triggerId", "other"));
+        assertThat(code()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    @Test
     void secondCallerOfASlotFollowsItsRun() {
         ledger(run(FENCE, ID, Stage.RUNNING, ""));
         wait.published(1);
@@ -361,6 +373,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
                 wanted,
                 done,
                 /* skipped= */ false,
+                /* waitedForLastRun= */ false,
                 Optional.empty(),
                 retryPending,
                 /* lost= */ false);

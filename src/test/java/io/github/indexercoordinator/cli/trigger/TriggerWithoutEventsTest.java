@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.TriggerRequest;
+import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -28,6 +29,7 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
     private static final String RETRIED = "indexers: { a: { retries: [30s] } }";
 
     private final VirtualFleet fleet;
+    private boolean marksSkippedIds = true;
 
     TriggerWithoutEventsTest(@TempDir Path folder) {
         fleet = new VirtualFleet(folder);
@@ -35,7 +37,24 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
 
     @Override
     public Future<TriggerState> state() {
-        return fleet.operations().status("a").map(status -> TriggerState.of(status, ID, DAY));
+        return fleet.operations()
+                .status("a")
+                .map(status -> TriggerState.of(status, ID, DAY))
+                .map(state -> marksSkippedIds ? state : withoutMark(state));
+    }
+
+    private static TriggerState withoutMark(TriggerState state) {
+        return new TriggerState(
+                state.last(),
+                state.previous(),
+                state.locked(),
+                state.wanted(),
+                state.done(),
+                /* skipped= */ false,
+                state.waitedForLastRun(),
+                state.cancelledBy(),
+                state.retryPending(),
+                state.lost());
     }
 
     @Override
@@ -220,6 +239,87 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
         fleet.advanceSeconds(3);
 
         assertThat(code.result()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,DONE", "1,RUN_FAILED"})
+    void queuedIdThatIsResentDuringItsRunGetsThatRunsOutcome(int exit, ExitCode expected) throws Exception {
+        startRunForTwoQueuedIds();
+        Future<ExitCode> code = triggerAndWait();
+        fleet.advanceSeconds(30);
+        assertThat(code.result()).isNull();
+        fleet.exit(1, exit);
+        fleet.advanceSeconds(3);
+
+        assertThat(code.result()).isEqualTo(expected);
+    }
+
+    @Test
+    void resentQueuedIdGetsTheOutcomeOfARunThatEndsBeforeTheLedgerIsRead() throws Exception {
+        startRunForTwoQueuedIds();
+        TriggerWait wait = answeredByOneOfTwoNodes();
+        fleet.exit(1, 1);
+        fleet.advanceSeconds(3);
+
+        assertThat(wait.verdict().result().exitCode()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    @Test
+    void resentIdThatWasQueuedBehindAnotherJobGetsItsRunsOutcome() throws Exception {
+        fleet.start("maxRuns: 1\nindexers: { a: {}, b: {} }", "web1");
+        fleet.trigger("web1", "b", "earlier");
+        queueTwoIdsAndEndTheFirstRun();
+        Future<ExitCode> code = triggerAndWait();
+        fleet.exit(1, 1);
+        fleet.advanceSeconds(3);
+
+        assertThat(code.result()).isEqualTo(ExitCode.RUN_FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"running", "ended", "replaced", "replacement ended"})
+    void idThatAnOlderNodeSkipsWithoutAMarkGetsNoOtherRunsOutcome(String run) throws Exception {
+        marksSkippedIds = false;
+        startAnotherRun();
+        TriggerWait wait = answeredByOneOfTwoNodes();
+        if (!run.equals("running")) {
+            fleet.exit(0, 0);
+        }
+        if (run.startsWith("replace")) {
+            fleet.trigger("web2", "a", "later");
+        }
+        if (run.equals("replacement ended")) {
+            fleet.exit(1, 0);
+        }
+        fleet.advanceSeconds(3);
+
+        assertThat(wait.verdict().result().exitCode()).isEqualTo(ExitCode.HELD);
+    }
+
+    /** The missing answer delays the first read of the ledger. */
+    private TriggerWait answeredByOneOfTwoNodes() {
+        TriggerWait wait = newWait();
+        wait.published(2);
+        JsonObject answer = askNode("").result().orElseThrow();
+        assertThat(answer.getString("reason")).isEqualTo("held");
+        wait.onEvent(EventReader.read(answer).orElseThrow());
+        return wait;
+    }
+
+    private void startRunForTwoQueuedIds() throws Exception {
+        fleet.start("indexers: { a: { whenBusy: queue } }", "web1");
+        fleet.trigger("web1", "a", "earlier");
+        queueTwoIdsAndEndTheFirstRun();
+    }
+
+    private void queueTwoIdsAndEndTheFirstRun() {
+        fleet.advanceSeconds(1);
+        fleet.trigger("web1", "a", "first");
+        fleet.trigger("web1", "a", ID);
+        fleet.advanceSeconds(1);
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(5);
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("earlier", "first");
     }
 
     private void startAnotherRun() throws Exception {

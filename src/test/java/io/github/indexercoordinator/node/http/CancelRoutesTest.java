@@ -74,7 +74,7 @@ class CancelRoutesTest {
         startRun();
         queue("next");
         assertThat(job("next").getBoolean("done")).isFalse();
-        assertThat(job("next").getMap()).containsEntry("cancelledBy", null);
+        assertThat(job("next").getMap()).containsEntry("cancelledBy", null).containsEntry("waitedForLastRun", false);
 
         assertThat(cancel())
                 .isEqualTo(nothingCancelled()
