@@ -32,7 +32,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * Everything between a grant and the release, for jobs, {@code exec} and socket locks alike. It renews the lease, passes
  * each new deadline to the running process, and stops the process when the lease is lost.
  *
- * <p>The locks are released only after all processes have exited and their database statements are gone. If the exit
+ * <p>The locks are released only after all processes have exited and their database statements are gone. If either
  * cannot be confirmed, the lease is left to expire. Not thread-safe: use it from the host's context.
  */
 final class LeasedWork implements Lease.Listener {
@@ -187,8 +187,8 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /**
-     * Stops renewing, and kills the statements that interrupted processes left in the database. Completes when the locks
-     * may be released, as {@link StatementWait} decides. Never fails.
+     * Stops renewing, and kills the statements that interrupted processes left in the database. Completes when {@link
+     * #release} may be called, as {@link StatementWait} decides. Never fails.
      */
     Future<Void> finish() {
         lease.stop();

@@ -23,7 +23,8 @@ import org.slf4j.spi.LoggingEventBuilder;
 /**
  * Kills the database sessions of a run whose processes have exited, and waits until they are gone, the lease has ended
  * or an operator has freed the lock. The lease is renewed only while a session is seen in table maintenance, which cannot
- * be interrupted. Use it from the host's context.
+ * be interrupted. If the sessions may outlast the lease, the locks are left to expire, and the wait ends early enough for
+ * the run's result to be stored. Use it from the host's context.
  */
 final class StatementWait {
     private static final Logger LOG = LoggerFactory.getLogger(StatementWait.class);
@@ -44,7 +45,7 @@ final class StatementWait {
     private Optional<Session> inMaintenance = Optional.empty();
     private boolean unidentifiable;
     private boolean maintenanceLogged;
-    private boolean leaseLost;
+    private boolean renewalEnded;
     private Duration nextLockCheck;
 
     /** @param lease must be stopped */
@@ -61,7 +62,7 @@ final class StatementWait {
         nextLockCheck = host.clock().now().plus(SLOW_POLL_INTERVAL);
     }
 
-    /** Completes when the locks may be released. Makes one attempt even if the lease has ended. Never fails. */
+    /** Completes when {@link Lease#release} may be called. Makes one attempt even if the lease has ended. Never fails. */
     Future<Void> start() {
         poll();
         return done.future();
@@ -69,7 +70,7 @@ final class StatementWait {
 
     /** The sessions are still killed, but the lease is not renewed again. */
     void leaseLost() {
-        leaseLost = true;
+        renewalEnded = true;
         lease.stop();
     }
 
@@ -117,7 +118,7 @@ final class StatementWait {
     private void killed(Remaining remaining) {
         sessions.retainAll(remaining.sessions());
         inMaintenance = remaining.inMaintenance();
-        if (inMaintenance.isEmpty() || leaseLost) {
+        if (inMaintenance.isEmpty() || renewalEnded) {
             lease.stop();
             return;
         }
@@ -155,11 +156,18 @@ final class StatementWait {
     }
 
     private void pollAgainOrEnd(boolean freed) {
+        if (unidentifiable && sessions.isEmpty()) {
+            letLocksExpire();
+            return;
+        }
         if (!sessionsAreGone()) {
             boolean expired = host.clock().now().compareTo(lease.validUntil()) >= 0;
             if (!expired && !freed) {
                 boolean slow = unidentifiable || inMaintenance.isPresent();
                 host.timers().after(slow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
+                if (lease.isAboutToEnd() && (inMaintenance.isEmpty() || renewalEnded)) {
+                    letLocksExpire();
+                }
                 return;
             }
             describe(LOG.atError())
@@ -167,7 +175,16 @@ final class StatementWait {
                             + (expired ? "has expired" : "was freed"));
         }
         lease.stop();
-        done.complete();
+        done.tryComplete();
+    }
+
+    /** Known sessions are still killed afterwards. */
+    private void letLocksExpire() {
+        if (!done.future().isComplete()) {
+            renewalEnded = true;
+            lease.letExpire();
+            done.complete();
+        }
     }
 
     private LoggingEventBuilder describe(LoggingEventBuilder event) {

@@ -54,6 +54,11 @@ public record Holder(
         return OwnerToken.revoked(ownerToken);
     }
 
+    /** Whether its run has recorded its end, so that the lock is only left to expire. */
+    public boolean hasEnded() {
+        return run.filter(info -> info.endedAtMillis() > 0).isPresent();
+    }
+
     /** Whether an external program has it. An {@code exec} of several jobs is recorded in only one of their ledgers. */
     public boolean external() {
         return node().isEmpty() && !revoked();

@@ -55,6 +55,7 @@ public final class Lease {
     private @Nullable Duration stoppedAt;
 
     private boolean resultStored;
+    private boolean leftToExpire;
 
     /** Receives the renewals and the loss of a lease. */
     public interface Listener {
@@ -148,6 +149,16 @@ public final class Lease {
     /** Until when the work may continue, by the boot clock. */
     public Duration validUntil() {
         return stores.leaseEnd(leaseEnds(), lockTerms);
+    }
+
+    /**
+     * Whether the result must be stored now. Once the lock has expired, another node would repeat a run that has none.
+     * The margin covers a few requests that time out.
+     */
+    public boolean isAboutToEnd() {
+        Duration margin = Collections.min(
+                List.of(stores.longestTimeout().multipliedBy(5), lockTerms.ttl().dividedBy(2)));
+        return clock.now().plus(margin).compareTo(validUntil()) >= 0;
     }
 
     /** The stores that hold the locks now, by name. */
@@ -377,7 +388,7 @@ public final class Lease {
     /**
      * Records the end of the run and releases the locks. Call it only after all of the run's processes have exited. It
      * completes when enough stores have applied the write, or one TTL after the lease has ended. A
-     * store that is down receives the write later.
+     * store that is down receives the write later. After {@link #letExpire}, it only records the end.
      *
      * @param end applies the run's end to a ledger
      * @param released published with the write, unless the stores did not publish {@code lock-won}, which must come
@@ -406,8 +417,9 @@ public final class Lease {
         return resultStored;
     }
 
-    /** Stops the heartbeats and lets the locks expire, because a process of the run may still be alive. */
+    /** Stops the heartbeats and lets the locks expire, because a process or statement of the run may still be alive. */
     public void letExpire() {
+        leftToExpire = true;
         stop();
         timers.after(validUntil().minus(clock.now()), () -> {
             var unused = stores.releaseSessionLocks(lockTerms.names());
@@ -472,15 +484,17 @@ public final class Lease {
             Ledger next = end.apply(base.ledger().merge(memory.ledger()));
             memory.learn(next); // The run has ended even if no store applies this write.
             // Revoked locks are freed first, so that the nodes which the event wakes find them free.
-            Write write = part.revoked
+            boolean freesRevoked = part.revoked && !leftToExpire;
+            String token = leftToExpire ? LockOperations.NO_OWNER : grant.run().ownerToken();
+            Write write = freesRevoked
                     ? Write.release(lockTerms.names(), base, next, revokedToken(), Optional.empty())
-                    : Write.release(lockTerms.names(), base, next, grant.run().ownerToken(), event);
+                    : Write.release(lockTerms.names(), base, next, token, event);
             return part.store.write(write).transform(answer -> {
                 if (answer.failed()) {
                     retryLater(part, event);
                     return Future.succeededFuture(false);
                 }
-                if (!answer.result().applied() || part.revoked) {
+                if (!answer.result().applied() || freesRevoked) {
                     part.copy = Copy.of(answer.result().ledgerText());
                     noteRefusal(part, part.copy.ledger(), answer.result());
                     return writeTo(part, event);

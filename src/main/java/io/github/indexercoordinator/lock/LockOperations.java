@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 public record LockOperations(LockStores stores) {
     private static final int MAX_ATTEMPTS = 20;
     /** No lock has this owner token, so a write with it changes only the ledger. */
-    private static final String NO_OWNER = "-";
+    static final String NO_OWNER = "-";
 
     /**
      * Who last freed a revoked lock. Writing it changes the ledger, so that a renewal which is already on its way

@@ -14,12 +14,13 @@ public record MaintenanceWait(String runId, long session) {
             value -> JsonObject.of("run", value.runId, "session", value.session),
             json -> new MaintenanceWait(json.getString("run", ""), json.getLong("session")));
 
-    /** Empty unless that run still holds the lock, which may have been revoked. */
+    /** Empty unless that run is still waiting and holds the lock, which may have been revoked. */
     public static Optional<MaintenanceWait> of(LockStatus status) {
         return status.ledger()
                 .get(FIELD)
                 .map(LedgerField.Tagged::value)
                 .filter(wait -> status.holder()
+                        .filter(holder -> !holder.hasEnded())
                         .filter(holder -> OwnerToken.runId(holder.ownerToken()).equals(wait.runId))
                         .isPresent());
     }

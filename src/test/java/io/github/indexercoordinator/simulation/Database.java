@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 final class Database extends FakeSessions {
     private final Checker checker;
 
-    Database(Checker checker) {
+    Database(Checker checker, Fleet fleet) {
+        behindProxy = fleet.hasProxy();
         this.checker = checker;
     }
 

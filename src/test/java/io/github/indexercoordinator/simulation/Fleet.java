@@ -57,6 +57,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis+mysql,queue,calm,instant"),
             of("redis+mysql!,queue,drain"),
             of("redis+mysql!,queue,drain,statements"),
+            of("redis+mysql!,queue,drain,statements,proxy"),
             of("mysql,queue,stall"),
             of("redis,queue,flush"),
             of("redis+mysql!,queue,split"),
@@ -173,6 +174,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether a stopped command leaves a statement that cannot be killed. */
     boolean leavesStatements() {
         return name.contains("statements") || timesMaintenance();
+    }
+
+    /** Whether a proxy hides the sessions of commands, so that a stopped run leaves its locks to expire. */
+    boolean hasProxy() {
+        return name.contains("proxy");
     }
 
     /** Whether a majority decides. */

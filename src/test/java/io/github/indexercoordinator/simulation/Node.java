@@ -326,7 +326,7 @@ final class Node {
     }
 
     private Optional<DatabaseSessions> database() {
-        return fleet.leavesStatements() ? Optional.of(new Database(checker)) : Optional.empty();
+        return fleet.leavesStatements() ? Optional.of(new Database(checker, fleet)) : Optional.empty();
     }
 
     private JobPeers peers() {

@@ -5,10 +5,14 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -90,6 +94,8 @@ public final class ScriptedLauncher implements CommandLauncher {
         private final Promise<Ending> end = Promise.promise();
         private final Promise<Void> stopped = Promise.promise();
 
+        private volatile Set<TcpConnection> connections = Set.of();
+
         private Command(GuardedCommand command, Consumer<String> output) {
             this.command = command;
             this.output = output;
@@ -108,6 +114,18 @@ public final class ScriptedLauncher implements CommandLauncher {
         /** Completes when it is told to stop. */
         public Future<Void> stopped() {
             return stopped.future();
+        }
+
+        /** Opens a connection to this port on the local host. */
+        public void connect(int port) {
+            InetAddress host = InetAddress.getLoopbackAddress();
+            connections =
+                    Set.of(new TcpConnection(new InetSocketAddress(host, 50_000), new InetSocketAddress(host, port)));
+        }
+
+        @Override
+        public Future<Set<TcpConnection>> connections() {
+            return Future.succeededFuture(connections);
         }
 
         /** Writes a line. */

@@ -28,6 +28,7 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.micrometer.core.instrument.Timer;
@@ -73,6 +74,8 @@ public final class VirtualFleet {
     private final Installations installations;
     private final Function<Configuration, RunPlans> plans;
 
+    private Optional<DatabaseSessions> database = Optional.empty();
+
     public VirtualFleet(Path folder) {
         this(
                 folder,
@@ -87,6 +90,11 @@ public final class VirtualFleet {
         this.plans = plans;
         this.folder = folder;
         launcher.working(commands::add);
+    }
+
+    /** Gives the nodes that start from now on this database server. */
+    public void useDatabase(DatabaseSessions server) {
+        database = Optional.of(server);
     }
 
     public void start(String yaml, String... names) throws Exception {
@@ -291,7 +299,7 @@ public final class VirtualFleet {
                     configuration.maxRuns(),
                     new RunOutputs(time),
                     new Redactor(),
-                    Optional.empty(),
+                    database,
                     plans.apply(configuration),
                     RunTracker.NONE,
                     JobPeers.of(live, () -> Future.succeededFuture(profiles()), VirtualFleet.this::profiles, List::of));

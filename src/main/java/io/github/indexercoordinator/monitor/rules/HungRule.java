@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -21,7 +22,8 @@ final class HungRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
-        if (job.lock().currentRun().isEmpty()) {
+        if (job.lock().currentRun().isEmpty()
+                || job.lock().holder().filter(Holder::hasEnded).isPresent()) {
             return;
         }
         if (job.signOfLife().filter(SignOfLife::alive).isEmpty()) {

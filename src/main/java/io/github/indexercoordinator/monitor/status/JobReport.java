@@ -32,6 +32,15 @@ record JobReport(JsonFields fields) {
         return fields.millis("intoRunMs").isPresent();
     }
 
+    boolean hasEnded() {
+        return lastRun().flatMap(run -> run.instant("endedAt")).isPresent();
+    }
+
+    /** Whether the last run has ended without releasing its lock. */
+    boolean isLeftToExpire() {
+        return isCurrent() && isHeldByLastRun() && hasEnded();
+    }
+
     /** The MySQL session whose table maintenance keeps a stopped run's lock held. */
     Optional<Long> maintenanceSession() {
         return Optional.of(fields.number("maintenanceSession")).filter(id -> id > 0);

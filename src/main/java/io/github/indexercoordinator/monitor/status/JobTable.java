@@ -85,13 +85,12 @@ final class JobTable {
         if (job.isDisabled() && (!job.isHeld() || outlook.isDeploying(job))) {
             return "disabled";
         }
-        boolean hasEnded = job.lastRun().flatMap(run -> run.instant("endedAt")).isPresent();
-        if (!job.isCurrent() && hasEnded && job.fields().text("state").equals("running")) {
+        if (!job.isCurrent() && job.hasEnded() && job.fields().text("state").equals("running")) {
             return "unknown"; // The node cannot release the lock of its last run while the stores are down.
         }
         if (!outlook.isDeploying(job)) {
             boolean stopping =
-                    job.fields().flag("stopping") || job.maintenanceSession().isPresent();
+                    job.fields().flag("stopping") || job.maintenanceSession().isPresent() || job.isLeftToExpire();
             return stopping ? "stopping" : job.fields().text("state");
         }
         if (job.fields().object("paused").isPresent()) {
@@ -191,6 +190,9 @@ final class JobTable {
 
     /** Missed heartbeats are always shown, because the job may not be running any more. */
     private Optional<String> lease(JobReport job) {
+        if (job.isLeftToExpire()) {
+            return remaining(job.fields()).map(left -> "its lock expires in " + left);
+        }
         Optional<SignOfLife> sign = job.signOfLife();
         if (!showsLeases || !job.isHeld()) {
             return sign.filter(seen -> !seen.alive() && !outlook.isDeploying(job))

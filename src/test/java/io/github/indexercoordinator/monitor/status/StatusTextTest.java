@@ -47,6 +47,17 @@ final class StatusTextTest {
     }
 
     @Test
+    void endedRunWhoseLockIsLeftToExpireIsStopping() {
+        JsonObject run = JsonObject.of("node", "web1", "outcome", "timed-out", "endedAt", "2026-01-01T00:00:00Z");
+        JsonObject job = JsonObject.of("indexer", "tidy", "state", "running", "held", true, "lastRun", run)
+                .mergeIn(JsonObject.of("ageMs", 0, "intoRunMs", 45_000, "remainingMs", 18_000));
+
+        String text = String.join(" ", text(JsonObject.of("indexers", JsonArray.of(job))));
+
+        assertThat(text.replaceAll(" +", " ")).contains("tidy stopping", "its lock expires in 18 s");
+    }
+
+    @Test
     void aDeadNodeIsListedWithoutAProblem() {
         List<String> lines = text(JsonObject.of(
                 "at", "2026-11-20T12:00:00Z",

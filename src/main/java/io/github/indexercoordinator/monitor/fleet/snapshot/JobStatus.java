@@ -59,10 +59,10 @@ public record JobStatus(
         return lock.ledger().last().info();
     }
 
-    /** When the holder last renewed its lease; empty if no node or {@code exec} holds the lock, or the TTL is unknown. */
+    /** When the holder last renewed its lease; empty if no run in progress holds the lock, or the TTL is unknown. */
     public Optional<SignOfLife> signOfLife() {
         return lock.holder()
-                .filter(holder -> !settings.ttl().isZero())
+                .filter(holder -> !settings.ttl().isZero() && !holder.hasEnded())
                 .flatMap(holder -> SignOfLife.of(holder, settings));
     }
 

@@ -1,0 +1,78 @@
+package io.github.indexercoordinator.indexer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.testing.FakeSessions;
+import io.github.indexercoordinator.testing.VirtualFleet;
+import io.vertx.core.Future;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Stops a run whose session never disappears, because a proxy hides it or the server refuses the kill. */
+final class StatementWaitTest {
+    private final FakeSessions database = new FakeSessions();
+    private final VirtualFleet fleet;
+
+    StatementWaitTest(@TempDir Path folder) {
+        fleet = new VirtualFleet(folder);
+    }
+
+    /** The last renewal is 2 s into the run, so the lock expires after 17 s. */
+    private void startRun() throws Exception {
+        fleet.useDatabase(database);
+        fleet.start("""
+                lock: { ttl: 15s, heartbeat: 2s, killGrace: 1s }
+                jobs: { work: { timeout: 3s, whenBusy: queue } }
+                """, "web1", "web2");
+        fleet.trigger("web1", "work", "first");
+        fleet.command(0).connect(3306);
+        fleet.command(0).stopped().onSuccess(stopped -> fleet.command(0).ended(143));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void timeoutIsStoredWellBeforeTheLockExpires(boolean behindProxy) throws Exception {
+        database.behindProxy = behindProxy;
+        startRun();
+
+        fleet.advanceSeconds(behindProxy ? 3 : 13);
+
+        assertThat(fleet.ledger("work").last().info().outcome()).isEqualTo(RunOutcome.TIMED_OUT);
+        assertThat(fleet.store().owner("work")).startsWith("web1");
+        fleet.advanceSeconds(60);
+        assertThat(fleet.runs()).containsExactly("work@web1#1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void queuedRunStartsWhenTheLockExpires(boolean behindProxy) throws Exception {
+        database.behindProxy = behindProxy;
+        startRun();
+        fleet.trigger("web1", "work", "second");
+
+        fleet.advanceSeconds(16);
+        assertThat(fleet.runs()).hasSize(1);
+        fleet.advanceSeconds(3);
+        assertThat(fleet.runs()).hasSize(2);
+    }
+
+    @Test
+    void behindAProxyANodeStopsAtOnceAndItsRunIsRepeatedAfterTheExpiry() throws Exception {
+        database.behindProxy = true;
+        startRun();
+        fleet.advanceSeconds(2);
+
+        Future<Void> stopped = fleet.job("web1", "work").stop();
+        fleet.job("web1", "work").interrupt();
+
+        assertThat(stopped.succeeded()).isTrue();
+        fleet.advanceSeconds(14);
+        assertThat(fleet.runs()).hasSize(1);
+        fleet.advanceSeconds(4);
+        assertThat(fleet.runs()).hasSize(2).last().asString().startsWith("work@web2");
+    }
+}
