@@ -55,9 +55,13 @@ class GuardLossIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"INT", "HUP", "TSTP", "TTIN", "TTOU", "PIPE"})
-    void terminalsSignalsDoNotReachTheGuard(String signal) throws Exception {
-        GuardedShell shell = new GuardedShell().sh("echo up; sleep 0.5; exit 4").awaitLine("up");
+    void terminalsSignalsDoNotReachTheGuard(String signal, @TempDir Path folder) throws Exception {
+        Path end = folder.resolve("end");
+        GuardedShell shell = new GuardedShell()
+                .sh("echo up; until [ -e %s ]; do sleep 0.05; done; exit 4".formatted(end))
+                .awaitLine("up");
         Signal.send(signal, HostProcesses.guardOf(shell.runId));
+        Files.createFile(end);
         assertEquals(4, shell.exitCode());
     }
 

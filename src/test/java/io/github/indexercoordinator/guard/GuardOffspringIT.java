@@ -64,6 +64,18 @@ class GuardOffspringIT {
     }
 
     @Test
+    void termReachesTheCommandsChildren() throws Exception {
+        GuardedShell shell = new GuardedShell().grace(Duration.ofSeconds(20)).sh("""
+                trap : TERM
+                sh -c 'trap "echo bye; exit" TERM; echo up; while :; do sleep 0.05; done' &
+                until wait; do :; done
+                exit 9""");
+        shell.awaitLine("up").process().stop();
+        assertEquals(9, shell.exitCode());
+        shell.awaitLine("bye");
+    }
+
+    @Test
     void stopRightAfterTheStartEndsItToo() throws Exception {
         GuardedShell shell = new GuardedShell().grace(Duration.ofSeconds(30)).run("sleep", "600");
         shell.process().stop();

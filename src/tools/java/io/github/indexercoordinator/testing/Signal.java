@@ -19,6 +19,10 @@ public final class Signal {
      * @throws AssertionError if there is no such process
      */
     public static void send(String name, long process) {
+        if (process == 0) {
+            // To kill(1), 0 means the caller's whole process group, which includes the build.
+            throw new AssertionError("no process for signal " + name);
+        }
         try {
             int code = new ProcessBuilder("kill", "-s", name, "--", Long.toString(process))
                     .inheritIO()
