@@ -33,6 +33,7 @@ final class GateSelectionTest {
                 .isNotEmpty()
                 .allSatisfy(line -> {
                     String[] names = line.split("[$]", -1);
+                    assertThat(names[0]).endsWith("IT");
                     assertThat(sources)
                             .filteredOn(file -> file.endsWith(names[0] + ".java"))
                             .singleElement()
@@ -51,14 +52,19 @@ final class GateSelectionTest {
         writeClass("QuickIT", "");
         writeClass("DeletedIT", SLOW);
         commitAt("07:00");
-        writeClass("TimedIT", QUIET);
+        writeClass("TimedIT", QUIET.strip() + " " + SLOW);
         project.write("src/test/packaging/procedures/drain.sh", "");
         project.output("rm src/test/java/DeletedIT.java");
         commitAt("10:00");
         writeClass("UncommittedTest", SLOW);
 
         assertThat(changedTests(""))
-                .containsExactly("integration RecentIT", "procedure drain", "quiet TimedIT", "unit UncommittedTest");
+                .containsExactly(
+                        "integration RecentIT",
+                        "integration TimedIT",
+                        "procedure drain",
+                        "quiet TimedIT",
+                        "unit UncommittedTest");
     }
 
     @Test
@@ -71,7 +77,7 @@ final class GateSelectionTest {
         commitAt("10:00");
 
         assertThat(changedTests("HEAD~2")).containsExactly("integration PushedIT");
-        assertThat(changedTests("0".repeat(40))).isEmpty();
+        assertThat(changedTests("0".repeat(40))).singleElement().asString().contains("is ignored");
     }
 
     @Test
@@ -79,7 +85,11 @@ final class GateSelectionTest {
         createRepository();
         project.write("src/test/java/Contract.java", "abstract class Contract {}");
         project.write("src/test/java/SqlContract.java", SLOW + "abstract class SqlContract extends Contract {}");
-        project.write("src/test/java/MysqlIT.java", "final class MysqlIT extends SqlContract {}");
+        project.write("src/test/java/MysqlIT.java", """
+                final class MysqlIT {
+                    final class Old extends SqlContract {}
+                    final class New extends SqlContract {}
+                }""");
         commitAt("01:00");
         commitAt("10:00");
 
