@@ -3,17 +3,25 @@
 # The part of scripts/test-packages that needs the network. Creates $WORK/root, $WORK/dist and $WORK/previous.
 set -euo pipefail
 procedures=("${@:2}")
+cache=${RELEASE_CACHE:-$PROJECT/target/releases}
 
 bootstrap_root() {
-  local suite mirror
+  local suite mirror cached
+  local packages=apache2-utils,ca-certificates,cron,curl,dbus,jq,needrestart,nginx-light,php-cli,procps
+  packages+=,sudo,systemd-sysv,tzdata
   # shellcheck source=/dev/null
   suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
+  cached=$cache/debian-$suite-$(sha256sum <<<"$packages" | cut -c1-8).tar
+  if [ -f "$cached" ]; then
+    tar --extract --numeric-owner --file "$cached" --directory "$WORK"
+    return
+  fi
   # shellcheck disable=SC2016 # apt expands the field
   mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $suite" | sed -n 1p)
-  mmdebstrap --variant=apt --dpkgopt=force-unsafe-io \
-    --include=apache2-utils,ca-certificates,cron,curl,dbus,jq,needrestart,nginx-light,php-cli,procps \
-    --include=sudo,systemd-sysv,tzdata \
-    "$suite" "$WORK/root" "deb $mirror $suite main"
+  mmdebstrap --variant=apt --dpkgopt=force-unsafe-io "--include=$packages" "$suite" "$WORK/root" "deb $mirror $suite main"
+  mkdir -p "$cache"
+  tar --create --numeric-owner --file "$cached.${WORK##*.}" --directory "$WORK" root
+  mv "$cached.${WORK##*.}" "$cached"
 }
 
 provide_current_release() {
@@ -29,7 +37,7 @@ provide_current_release() {
 
 # usage: provide_release VERSION COMMIT
 provide_release() {
-  local cached=${RELEASE_CACHE:-$PROJECT/target/releases}/$2.deb source=$WORK/source-$1
+  local cached=$cache/$2.deb source=$WORK/source-$1
   if [ ! -f "$cached" ]; then
     mkdir "$source"
     git -C "$PROJECT" archive "$2" | tar --extract --directory "$source"
