@@ -84,6 +84,8 @@ final class ReleaseScriptTest {
         String pom = Files.readString(Path.of("pom.xml"));
         project.write("pom.xml", pom.replaceFirst("<version>.*</version>", "<version>" + version + "</version>"));
         project.write("CHANGELOG.md", CHANGELOG.replace("VERSION", version));
+        project.write("docs/examples/embedding/pom.xml", "<version>" + version + "</version>");
+        project.write("docs/reference/embedding.md", "<version>" + version + "</version>");
     }
 
     private void build(String version, String... architectures) throws Exception {
@@ -117,6 +119,12 @@ final class ReleaseScriptTest {
 
         setVersion("1.2.3-SNAPSHOT");
         assertRefused(RELEASE + "check v1.2.3-SNAPSHOT", "is a snapshot");
+    }
+
+    @Test
+    void anExampleWithAnOldVersionIsRefused() throws Exception {
+        project.write("docs/reference/embedding.md", "<version>1.2.0</version>");
+        assertRefused(RELEASE + "check v1.2.3", "embedding.md lacks the version 1.2.3");
     }
 
     @Test
