@@ -494,7 +494,11 @@ public final class Lease {
                     retryLater(part, event);
                     return Future.succeededFuture(false);
                 }
-                if (!answer.result().applied() || freesRevoked) {
+                // A revocation causes no conflict if a heartbeat had already brought its ledger from another store.
+                boolean stillRevoked = !leftToExpire
+                        && answer.result().locks().stream()
+                                .anyMatch(lock -> lock.owner().equals(revokedToken()));
+                if (!answer.result().applied() || freesRevoked || stillRevoked) {
                     part.copy = Copy.of(answer.result().ledgerText());
                     noteRefusal(part, part.copy.ledger(), answer.result());
                     return writeTo(part, event);
