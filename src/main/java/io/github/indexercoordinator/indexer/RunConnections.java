@@ -8,10 +8,12 @@ import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +23,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RunConnections.class);
+    /** Limits the memory of a long run that reconnects often. Its open sessions do not count. */
+    private static final int MAX_EARLIER_SESSIONS = 1000;
 
     private final Optional<DatabaseSessions> database;
     private final Timers timers;
     private final Set<TcpConnection> unidentified = ConcurrentHashMap.newKeySet();
-    private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+    /** In the order in which they were last seen. Replaced on each change. */
+    private volatile List<Session> sessions = List.of();
 
     /** The connections of the last scan that needs no further identification. */
     private volatile Set<TcpConnection> lastExamined = Set.of();
@@ -59,13 +64,20 @@ public final class RunConnections {
         unidentified.addAll(open);
         return server.identify(open.stream().map(TcpConnection::local).collect(Collectors.toSet()))
                 .map(found -> {
-                    found.ifPresent(sessions::addAll);
+                    found.ifPresent(this::remember);
                     if (found.filter(all -> all.size() == open.size()).isPresent()) {
                         unidentified.removeAll(open);
                     }
                     lastExamined = open;
                     return found;
                 });
+    }
+
+    private synchronized void remember(Set<Session> open) {
+        List<Session> earlier =
+                sessions.stream().filter(session -> !open.contains(session)).toList();
+        int excess = Math.max(0, earlier.size() - MAX_EARLIER_SESSIONS);
+        sessions = Stream.concat(earlier.stream().skip(excess), open.stream()).toList();
     }
 
     /** Completes, on any thread, when the connections are recorded or that has taken too long. Never fails. */

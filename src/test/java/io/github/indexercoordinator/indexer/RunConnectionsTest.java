@@ -69,6 +69,19 @@ final class RunConnectionsTest {
     }
 
     @Test
+    void runThatReconnectsOftenKeepsItsNewestAndItsOpenSessions() {
+        TcpConnection lasting = new TcpConnection(CLIENT, DATABASE);
+        for (int port = 10_000; port <= 15_000; port++) {
+            connections.record(command);
+            command.look.complete(Set.of(lasting, new TcpConnection(new InetSocketAddress(LOOPBACK, port), DATABASE)));
+            command.look = Promise.promise();
+        }
+        assertTrue(connections.sessions().size() < 2000);
+        assertTrue(connections.sessions().contains(new Session(CLIENT.getPort(), "client")));
+        assertTrue(connections.sessions().contains(new Session(14_900, "client")));
+    }
+
+    @Test
     void behindAProxyAConnectionStaysUnidentified() {
         sessions.behindProxy = true;
         connections.record(command);
