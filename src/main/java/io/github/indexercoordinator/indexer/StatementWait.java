@@ -127,7 +127,8 @@ final class StatementWait {
             maintenanceLogged = true;
             describe(LOG.atWarn())
                     .addKeyValue("session", session)
-                    .log("waiting for the stopped run's table maintenance, because killing it could damage the table");
+                    .log("waiting for the stopped run's table maintenance, because killing it could damage the table;"
+                            + " release --force --now ends the wait");
         }
         lease.resume(ledger -> MaintenanceWait.record(ledger, run, session));
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.rules;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.MaintenanceWait;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -11,6 +12,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.fleet.snapshot.SignOfLife;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** A job's run, or an {@code exec} of that job alone, has exceeded its {@code hungAfter}. */
 final class HungRule extends JobRule {
@@ -53,6 +55,13 @@ final class HungRule extends JobRule {
     }
 
     private static String remedy(JobStatus job, RunInfo run, FleetSnapshot fleet) {
+        Optional<MaintenanceWait> wait = MaintenanceWait.of(job.lock());
+        if (wait.isPresent()) {
+            return "The run was stopped, and waits for table maintenance in MySQL session "
+                    + wait.get().session()
+                    + ". Check in SHOW PROCESSLIST whether another session blocks it. To free the lock while the"
+                    + " statement continues: indexer-coordinator release " + job.name() + " --force --now";
+        }
         String check = run.kind() == RunKind.EXEC
                 ? "Check the caller's log on " + run.node()
                 : "Check its output"

@@ -105,8 +105,8 @@ final class JobTable {
     private String details(JobReport job) {
         List<String> parts = new ArrayList<>(List.of(lastRun(job)));
         job.maintenanceSession()
-                .ifPresent(id -> parts.add("waiting for OPTIMIZE or REPAIR in MySQL session " + id
-                        + ", because killing it could damage the table"));
+                .ifPresent(id -> parts.add("waiting for table maintenance in MySQL session " + id
+                        + ", which the node does not interrupt"));
         if (job.fields().flag("retryPending") && (!job.isHeld() || outlook.isDeploying(job))) {
             parts.add("a retry is pending");
         }

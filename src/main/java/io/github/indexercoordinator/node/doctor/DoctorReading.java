@@ -190,10 +190,7 @@ public final class DoctorReading {
         return MysqlServer.ask(store.link()).compose(server -> {
             clocks.put("mysql", ClockChecks.ahead(asked, server.now(), Instant.now()));
             return stores.sessions().orElseThrow().canIdentify().map(identifies -> {
-                findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento()));
-                if (!identifies) {
-                    findings.add(MysqlChecks.UNIDENTIFIABLE_SESSIONS);
-                }
+                findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento(), identifies));
                 return null;
             });
         });

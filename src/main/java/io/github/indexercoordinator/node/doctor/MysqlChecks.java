@@ -15,7 +15,7 @@ public final class MysqlChecks {
     private static final String MYSQL = "mysql";
     private static final Pattern ON_THE_SERVER = Pattern.compile("GRANT ([A-Za-z_, ]+) ON \\*\\.\\* TO ");
 
-    static final Finding UNIDENTIFIABLE_SESSIONS = Finding.warning(
+    private static final Finding UNIDENTIFIABLE_SESSIONS = Finding.warning(
             MYSQL,
             DatabaseSessions.UNIDENTIFIABLE + "; it kills none of them, and a stopped or crashed run that was connected"
                     + " keeps its lock until the lease expires",
@@ -27,12 +27,20 @@ public final class MysqlChecks {
      * All that was found, the good as well.
      *
      * @param sharesUser whether commands use it as the same user, who sees and may end all his own sessions
+     * @param identifiesSessions whether this host can tell which sessions are a job's.
      */
-    public static List<Finding> of(MysqlServer facts, boolean sharesUser) {
-        return List.of(
+    public static List<Finding> of(MysqlServer facts, boolean sharesUser, boolean identifiesSessions) {
+        List<Finding> findings = new ArrayList<>(List.of(
                 Finding.ok(MYSQL, facts.address() + " (" + facts.version() + ") is up and grants leases"),
-                durability(facts),
-                sessions(facts, sharesUser));
+                durability(facts)));
+        Finding privileges = sessions(facts, sharesUser);
+        if (identifiesSessions || privileges.grade() != Finding.Grade.OK) {
+            findings.add(privileges);
+        }
+        if (!identifiesSessions) {
+            findings.add(UNIDENTIFIABLE_SESSIONS);
+        }
+        return List.copyOf(findings);
     }
 
     private static Finding durability(MysqlServer facts) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.MaintenanceWait;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.monitor.fleet.Problem;
@@ -80,6 +81,18 @@ final class JobRulesTest {
         fleet.ran("web1", "exec", "failed", Duration.ofSeconds(20));
         assertThat(fleet.problems()).isEqualTo("failing price");
         assertThat(fleet.report().problems().get(0).remedy()).doesNotContain("indexer-coordinator logs");
+    }
+
+    @Test
+    void hungMaintenanceWaitDoesNotAdviseCancel() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("timeout: 1m");
+        fleet.running(Duration.ofMinutes(5), Duration.ofHours(1));
+        fleet.ledgerChange = ledger -> MaintenanceWait.record(ledger, ledger.last(), 42);
+
+        assertThat(fleet.problems()).isEqualTo("hung price");
+        assertThat(fleet.report().problems().get(0).remedy())
+                .contains("session 42", "release price --force --now")
+                .doesNotContain("cancel");
     }
 
     @Test

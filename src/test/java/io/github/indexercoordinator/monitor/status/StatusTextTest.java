@@ -43,7 +43,7 @@ final class StatusTextTest {
         String text = String.join(" ", text(JsonObject.of("indexers", JsonArray.of(job))));
 
         assertThat(text.replaceAll(" +", " "))
-                .contains("tidy stopping", "waiting for OPTIMIZE or REPAIR in MySQL session 42");
+                .contains("tidy stopping", "waiting for table maintenance in MySQL session 42");
     }
 
     @Test

@@ -54,7 +54,9 @@ final class FleetChecksTest {
         assertEquals(
                 grade,
                 worst(MysqlChecks.of(
-                        new MysqlServer("m:1", "11.8", Instant.EPOCH, flush, List.of(grant)), sharesUser)));
+                        new MysqlServer("m:1", "11.8", Instant.EPOCH, flush, List.of(grant)),
+                        sharesUser,
+                        /* identifiesSessions= */ true)));
     }
 
     @ParameterizedTest
@@ -66,8 +68,23 @@ final class FleetChecksTest {
     })
     void namesSystemUserWhereMysqlMayNeedIt(String version, String privileges, boolean named) {
         List<String> grants = List.of("GRANT " + privileges + " ON *.* TO `c`");
-        List<Finding> findings = MysqlChecks.of(new MysqlServer("m:1", version, Instant.EPOCH, 1, grants), false);
+        List<Finding> findings = MysqlChecks.of(
+                new MysqlServer("m:1", version, Instant.EPOCH, 1, grants),
+                /* sharesUser= */ false,
+                /* identifiesSessions= */ true);
         assertEquals(named, findings.stream().anyMatch(finding -> finding.line().contains("SYSTEM_USER")));
+    }
+
+    @Test
+    void behindAProxyThePrivilegesAreNotReported() {
+        MysqlServer server = new MysqlServer("m:1", "11.8", Instant.EPOCH, 1, List.of());
+        List<Finding> findings = MysqlChecks.of(server, /* sharesUser= */ true, /* identifiesSessions= */ false);
+        assertEquals(
+                0,
+                findings.stream()
+                        .filter(finding -> finding.line().contains("privileges"))
+                        .count());
+        assertEquals(Grade.WARNING, worst(findings));
     }
 
     private static Grade worst(List<Finding> findings) {
