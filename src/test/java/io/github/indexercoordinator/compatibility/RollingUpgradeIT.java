@@ -103,9 +103,12 @@ final class RollingUpgradeIT {
                         .as("the socket lock is still held")
                         .isTrue();
                 assertThat(succeeds(rival, "lock 0 report")).isFalse();
-                assertThat(CurrentStatus.read(() -> node.get("/api/status").encode())
-                                .encode())
-                        .doesNotContain("\"kind\":\"config-mismatch");
+                // Releases before 0.2.0 have no status route.
+                if (jar.equals(Release.CURRENT_JAR) || release.hasPolicies()) {
+                    JsonObject status =
+                            CurrentStatus.read(() -> node.get("/api/status").encode());
+                    assertThat(status.encode()).doesNotContain("\"kind\":\"config-mismatch");
+                }
             }
         }
         stopping = true;
