@@ -2,9 +2,9 @@ package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,11 +14,16 @@ import java.util.Set;
  * a duplicate. Not thread-safe.
  */
 final class CoveredTriggers {
-    private final Map<TriggerRequest, Holder> holders = new HashMap<>();
+    /** By identity, because two triggers that arrive within one tick of the boot clock can be equal. */
+    private final IdentityHashMap<TriggerRequest, Holder> holders = new IdentityHashMap<>();
 
     /** Takes an attempt's decision, and forgets the triggers that no longer wait. */
     void record(List<TriggerRequest> triggers, Answer answer, Obstacles obstacles) {
-        holders.keySet().retainAll(Set.copyOf(triggers));
+        if (!holders.isEmpty()) {
+            Set<TriggerRequest> waiting = Collections.newSetFromMap(new IdentityHashMap<>());
+            waiting.addAll(triggers);
+            holders.keySet().retainAll(waiting);
+        }
         for (int i = 0; i < answer.perTrigger().size(); i++) {
             if (answer.perTrigger().get(i) == Kind.COVERED && obstacles.indexerTaken()) {
                 holders.putIfAbsent(triggers.get(i), obstacles.holders().get(0));
