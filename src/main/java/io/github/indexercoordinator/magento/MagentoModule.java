@@ -7,6 +7,7 @@ import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.install.ShopVersion;
 import io.github.indexercoordinator.magento.plan.MagentoPlans;
+import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.magento.watch.BacklogWatch;
@@ -225,7 +226,7 @@ public final class MagentoModule {
     public RunPlans plans() {
         Runnable reported = () -> vertx.eventBus().publish(ShopMonitor.REPORTED, "");
         return configuration.get().magento().isPresent()
-                ? new MagentoPlans(this::jobs, database, reported, clock, new SecureRandom())
+                ? new MagentoPlans(this::jobs, database, PhpScript::canRunIn, reported, clock, new SecureRandom())
                 : RunPlans.ONE_COMMAND;
     }
 

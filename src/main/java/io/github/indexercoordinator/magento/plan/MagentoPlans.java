@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -21,11 +22,13 @@ import java.util.random.RandomGenerator;
  * Chooses the plan for each run on a Magento node. Commands that it does not recognize are judged by their exit code.
  *
  * @param database empty if runs must be judged by their output alone
+ * @param hasCode whether Magento's code is in a job's directory; see {@link PhpScript#canRunIn}
  * @param reported called after a run that has refreshed the {@link ShopReport}
  */
 public record MagentoPlans(
         Supplier<ShopJobs> jobs,
         Optional<ShopDatabase> database,
+        Function<IndexerSettings, Future<Boolean>> hasCode,
         Runnable reported,
         InstantSource clock,
         RandomGenerator random)
@@ -105,13 +108,13 @@ public record MagentoPlans(
     }
 
     /** The PHP command with which this job can run the scripts of {@code indexCron}; empty if it cannot. */
-    private static Future<Optional<List<String>>> interpreter(
+    private Future<Optional<List<String>>> interpreter(
             IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
         Optional<List<String>> php = jobs.indexCron()
                 .map(cron -> cron.command().subList(0, cron.command().indexOf(IndexerSettings.UPDATE_VIEWS)))
                 .flatMap(command::interpreter);
         return php.isEmpty()
                 ? Future.succeededFuture(php)
-                : PhpScript.canRunIn(settings).map(hasCode -> hasCode ? php : Optional.empty());
+                : hasCode.apply(settings).map(found -> found ? php : Optional.empty());
     }
 }

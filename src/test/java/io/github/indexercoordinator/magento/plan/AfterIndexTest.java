@@ -53,6 +53,7 @@ final class AfterIndexTest {
                 configuration -> new MagentoPlans(
                         () -> new ShopJobs(configuration, name -> Future.failedFuture("not needed")),
                         Optional.empty(),
+                        job -> Future.succeededFuture(false),
                         () -> {},
                         InstantSource.system(),
                         new Random(1)));
