@@ -34,9 +34,12 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
             return this == EITHER || this == FALLBACK;
         }
 
-        /** With a fallback, an ended run's lock must be able to outlast the restart of a store. */
+        /**
+         * With a fallback, an ended run's lock must be able to outlast the restart of a store. There and with MySQL
+         * alone, a lock also outlasts the restart of its node, which can then take it over early.
+         */
         Duration ttl() {
-            return Duration.ofSeconds(this == FALLBACK ? 8 : 4);
+            return Duration.ofSeconds(this == FALLBACK || this == MYSQL ? 8 : 4);
         }
     }
 
