@@ -42,7 +42,9 @@ final class StatementWait {
     private final Set<TcpConnection> unidentified;
     private final Promise<Void> done = Promise.promise();
 
+    /** As of the database's last answer. */
     private Optional<Session> inMaintenance = Optional.empty();
+
     private boolean unidentifiable;
     private boolean maintenanceLogged;
     private boolean renewalEnded;
@@ -111,8 +113,14 @@ final class StatementWait {
             return Future.succeededFuture();
         }
         return host.onContext(database.kill(Set.copyOf(sessions)))
-                .otherwise(unknown -> new Remaining(Set.copyOf(sessions), Optional.empty()))
-                .andThen(remaining -> killed(remaining.result()));
+                .andThen(remaining -> {
+                    if (remaining.succeeded()) {
+                        killed(remaining.result());
+                    } else {
+                        lease.stop();
+                    }
+                })
+                .otherwiseEmpty();
     }
 
     private void killed(Remaining remaining) {

@@ -401,8 +401,10 @@ public final class Lease {
         Set<LockStore> published = new HashSet<>();
         Future<?> writes = Future.succeededFuture();
         for (StoreLease part : parts) {
-            Optional<LockEvent> event =
-                    part.store.publishesEvents() && grant.lockWonPublished() ? Optional.of(released) : Optional.empty();
+            // A store tells the events of runs apart by the write's owner, and a write that frees nothing has none.
+            Optional<LockEvent> event = part.store.publishesEvents() && grant.lockWonPublished() && !leftToExpire
+                    ? Optional.of(released)
+                    : Optional.empty();
             writes = writes.compose(before -> release.writeTo(part, event).onSuccess(has -> {
                 if (has && event.isPresent()) {
                     published.add(part.store);
@@ -422,7 +424,8 @@ public final class Lease {
         leftToExpire = true;
         stop();
         timers.after(validUntil().minus(clock.now()), () -> {
-            var unused = stores.releaseSessionLocks(lockTerms.names());
+            var unused =
+                    stores.releaseSessionLocks(lockTerms.names(), grant.run().ownerToken());
         });
     }
 

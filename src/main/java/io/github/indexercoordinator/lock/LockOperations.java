@@ -281,7 +281,7 @@ public record LockOperations(LockStores stores) {
 
     /**
      * Revokes a lock. Its run is not repeated, and its node stops it at the next heartbeat. The lock of an external
-     * program is deleted.
+     * program is deleted. A run that has completed, and whose lock is left to expire, keeps its result and its retry.
      */
     public Future<Revocation> revoke(Revoke request) {
         Map<LockStore, Future<Boolean>> all = new LinkedHashMap<>();
@@ -342,7 +342,9 @@ public record LockOperations(LockStores stores) {
                 return Future.succeededFuture(false);
             }
             Copy copy = Copy.of(view.ledgerText());
-            boolean ours = copy.ledger().last().ownerToken().equals(request.ownerToken());
+            LastRun last = copy.ledger().last();
+            boolean hasResult = last.info().endedAtMillis() > 0 && copy.ledger().settledFence() >= last.fence();
+            boolean ours = last.ownerToken().equals(request.ownerToken()) && !hasResult;
             Ledger next = ours ? copy.ledger().revoked(request.by(), view.clockMicros() / 1000) : copy.ledger();
             if (OwnerToken.revoked(request.ownerToken()) && copy.fault().isEmpty()) {
                 next = next.withNewest(FREED_BY, view.clockMicros(), request.by());

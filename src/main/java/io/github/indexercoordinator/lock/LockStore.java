@@ -95,9 +95,9 @@ public interface LockStore {
     /**
      * Releases the part of these locks that is tied to this process's connection, which is MySQL's {@code GET_LOCK}.
      * The locks keep their owner token and TTL. It is used when locks are left to expire, because a {@code GET_LOCK}
-     * has no TTL and would keep external programs out.
+     * has no TTL and would keep external programs out. A lock that has passed to another token is not affected.
      */
-    default Future<Void> releaseSessionLocks(List<String> names) {
+    default Future<Void> releaseSessionLocks(List<String> names, String ownerToken) {
         return Future.succeededFuture();
     }
 

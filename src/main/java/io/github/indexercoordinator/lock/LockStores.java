@@ -181,9 +181,9 @@ public record LockStores(List<Member> members, int quorum) {
     }
 
     /** Calls {@link LockStore#releaseSessionLocks} on every store. Never fails. */
-    public Future<Void> releaseSessionLocks(List<String> names) {
+    public Future<Void> releaseSessionLocks(List<String> names, String ownerToken) {
         return Future.join(members.stream()
-                        .map(member -> member.store().releaseSessionLocks(names))
+                        .map(member -> member.store().releaseSessionLocks(names, ownerToken))
                         .toList())
                 .transform(all -> Future.succeededFuture());
     }

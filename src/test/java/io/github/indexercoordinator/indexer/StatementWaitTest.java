@@ -3,10 +3,15 @@ package io.github.indexercoordinator.indexer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.LockOperations.Revocation;
+import io.github.indexercoordinator.lock.LockOperations.Revoke;
+import io.github.indexercoordinator.lock.LockStore.LockEvent;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.testing.FakeSessions;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.Future;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,13 +26,17 @@ final class StatementWaitTest {
         fleet = new VirtualFleet(folder);
     }
 
-    /** The last renewal is 2 s into the run, so the lock expires after 17 s. */
     private void startRun() throws Exception {
+        startRun("");
+    }
+
+    /** The last renewal is 2 s into the run, so the lock expires after 17 s. */
+    private void startRun(String settings) throws Exception {
         fleet.useDatabase(database);
         fleet.start("""
                 lock: { ttl: 15s, heartbeat: 2s, killGrace: 1s }
-                jobs: { work: { timeout: 3s, whenBusy: queue } }
-                """, "web1", "web2");
+                jobs: { work: { timeout: 3s, whenBusy: queue%s } }
+                """.formatted(settings), "web1", "web2");
         fleet.trigger("web1", "work", "first");
         fleet.command(0).connect(3306);
         fleet.command(0).stopped().onSuccess(stopped -> fleet.command(0).ended(143));
@@ -74,5 +83,48 @@ final class StatementWaitTest {
         assertThat(fleet.runs()).hasSize(1);
         fleet.advanceSeconds(4);
         assertThat(fleet.runs()).hasSize(2).last().asString().startsWith("work@web2");
+    }
+
+    /** Redis would take the events of all such runs for one, because their writes have no owner. */
+    @Test
+    void resultOfALockThatIsLeftToExpireIsPublishedByTheNode() throws Exception {
+        database.behindProxy = true;
+        fleet.store().announces = true;
+        startRun();
+        fleet.advanceSeconds(3);
+
+        assertThat(fleet.published("released", "outcome")).containsExactly("timed-out");
+        assertThat(fleet.store().told).containsExactly("lock-won");
+    }
+
+    @Test
+    void freeingTheLockOfAnEndedRunKeepsItsResultAndRetry() throws Exception {
+        database.behindProxy = true;
+        startRun(", retries: [5s]");
+        fleet.advanceSeconds(3);
+
+        String owner = fleet.store().owner("work");
+        LockEvent event = new LockEvent(owner, "work", "lock-revoked", "{}", false);
+        Future<Revocation> freed = fleet.operations().revoke(new Revoke(List.of("work"), owner, true, "ops", event));
+
+        assertThat(freed.result()).isInstanceOf(Revocation.Revoked.class);
+        assertThat(fleet.ledger("work").last().info().outcome()).isEqualTo(RunOutcome.TIMED_OUT);
+        fleet.advanceSeconds(9);
+        assertThat(fleet.runs()).hasSize(2);
+    }
+
+    @Test
+    void renewalResumesIfTheMaintenanceIsSeenAgainJustBeforeTheExpiry() throws Exception {
+        database.inMaintenance.add(new Session(50_000, "client"));
+        startRun();
+        fleet.trigger("web1", "work", "second");
+        fleet.advanceSeconds(4);
+
+        database.down = true;
+        fleet.advanceSeconds(12);
+        database.down = false;
+        fleet.advanceSeconds(60);
+
+        assertThat(fleet.runs()).hasSize(1);
     }
 }

@@ -21,6 +21,7 @@ public class FakeSessions implements DatabaseSessions {
     public final Set<Session> inMaintenance = new HashSet<>();
     public boolean hasProcessPrivilege = true;
     public boolean behindProxy;
+    public boolean down;
 
     @Override
     public boolean isDatabase(InetSocketAddress remote) {
@@ -53,6 +54,9 @@ public class FakeSessions implements DatabaseSessions {
 
     @Override
     public Future<Remaining> kill(Set<Session> own) {
+        if (down) {
+            return Future.failedFuture("no answer");
+        }
         own.stream().filter(session -> !inMaintenance.contains(session)).forEach(killed::add);
         return Future.succeededFuture(
                 new Remaining(own, own.stream().filter(inMaintenance::contains).findAny()));

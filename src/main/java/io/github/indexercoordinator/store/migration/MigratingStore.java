@@ -175,8 +175,8 @@ public final class MigratingStore implements LockStore {
     }
 
     @Override
-    public Future<Void> releaseSessionLocks(List<String> names) {
-        return store.releaseSessionLocks(names);
+    public Future<Void> releaseSessionLocks(List<String> names, String ownerToken) {
+        return store.releaseSessionLocks(names, ownerToken);
     }
 
     @Override

@@ -95,8 +95,8 @@ public final class DatabaseTaggingStore implements LockStore {
     }
 
     @Override
-    public Future<Void> releaseSessionLocks(List<String> names) {
-        return store.releaseSessionLocks(names);
+    public Future<Void> releaseSessionLocks(List<String> names, String ownerToken) {
+        return store.releaseSessionLocks(names, ownerToken);
     }
 
     @Override

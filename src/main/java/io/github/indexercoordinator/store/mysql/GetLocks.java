@@ -197,12 +197,11 @@ final class GetLocks {
     }
 
     /** Releases the token's locks, even if an operator has already revoked their rows. */
-    Future<Void> release(MysqlSession session, Write write) {
-        return release(session, admittedFor(write));
+    Future<Void> release(MysqlSession session, List<String> locks, String token) {
+        return release(session, admittedFor(locks, token));
     }
 
-    /** Releases locks regardless of their token. */
-    Future<Void> release(MysqlSession session, List<String> locks) {
+    private Future<Void> release(MysqlSession session, List<String> locks) {
         List<String> held = locks.stream().filter(heldBySession::contains).toList();
         return matching(session, RELEASE, held).map(released -> {
             forget(locks);
@@ -212,16 +211,14 @@ final class GetLocks {
 
     /** Releases the token's locks with the statement that checks {@code read_only}. */
     Future<Void> releaseAndRequireWritable(MysqlSession session, Write write) {
-        List<String> locks = admittedFor(write);
+        List<String> locks = admittedFor(write.names(), write.ownerToken());
         return locks.isEmpty() || !heldBySession.containsAll(locks)
                 ? session.requireWritable().compose(writable -> release(session, locks))
                 : session.selectAndRequireWritable(select(RELEASE, locks), () -> forget(locks));
     }
 
-    private List<String> admittedFor(Write write) {
-        return write.names().stream()
-                .filter(name -> write.ownerToken().equals(admitted.get(name)))
-                .toList();
+    private List<String> admittedFor(List<String> locks, String token) {
+        return locks.stream().filter(name -> token.equals(admitted.get(name))).toList();
     }
 
     private void forget(List<String> locks) {

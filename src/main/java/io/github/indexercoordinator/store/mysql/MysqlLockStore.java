@@ -189,7 +189,9 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<View> apply(MysqlSession session, Write write) {
-        Future<?> prepared = write.acquires() ? excuseOlderNodes(session, write) : getLocks.release(session, write);
+        Future<?> prepared = write.acquires()
+                ? excuseOlderNodes(session, write)
+                : getLocks.release(session, write.names(), write.ownerToken());
         return prepared.compose(ready -> repairEncoding(session, write))
                 .compose(ready -> session.run(statements.write(write, rowNames(write.names()))))
                 .compose(result -> {
@@ -307,8 +309,8 @@ public final class MysqlLockStore implements LockStore {
     }
 
     @Override
-    public Future<Void> releaseSessionLocks(List<String> locks) {
-        return writes.use(session -> getLocks.release(session, locks));
+    public Future<Void> releaseSessionLocks(List<String> locks, String ownerToken) {
+        return writes.use(session -> getLocks.release(session, locks, ownerToken));
     }
 
     @Override

@@ -128,7 +128,9 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         probe().tell("UPDATE indexer_lock SET owner = '', expires_at = 0");
         hold(NAMES, "{}", "{}", "b", TTL);
         assertEquals("0", probe().tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
-        answer(store().releaseSessionLocks(NAMES));
+        answer(store().releaseSessionLocks(NAMES, "a"));
+        assertEquals("0", probe().tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"), "an earlier run frees nothing");
+        answer(store().releaseSessionLocks(NAMES, "b"));
         assertEquals("1", probe().tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
         assertEquals("b", look("price").locks().get(0).owner());
     }
