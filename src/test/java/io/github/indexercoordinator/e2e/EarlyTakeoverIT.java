@@ -18,6 +18,7 @@ import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -117,6 +118,21 @@ final class EarlyTakeoverIT {
         });
     }
 
+    /** For a job that does not write its run ids to a file. */
+    private boolean isRecorded(String job) throws IOException {
+        try (Stream<Path> files = Files.walk(folder.resolve("state/indexer-coordinator/active"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (!file.getFileName().toString().contains(".")
+                        && Files.readString(file).contains('"' + job + '"')) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (NoSuchFileException | UncheckedIOException notYet) {
+            return false;
+        }
+    }
+
     private Path recordFile(String job, int attempt) throws IOException {
         try (Stream<Path> directories = Files.list(folder.resolve("state/indexer-coordinator/active"))) {
             return directories.findFirst().orElse(folder).resolve(runs(job).get(attempt - 1));
@@ -154,12 +170,16 @@ final class EarlyTakeoverIT {
     /** The log line that says whether the job's lock was freed. */
     private static String awaitDecision(NodeProcess node, String job) throws Exception {
         List<String> lines = new ArrayList<>();
-        eventually(
-                "the node has decided about " + job,
-                () -> lines.addAll(node.lastLines(200).stream()
-                        .filter(line -> line.contains("indexer=" + job + " "))
-                        .filter(line -> line.contains(FREED) || line.contains("no early takeover"))
-                        .toList()));
+        try {
+            eventually(
+                    "the node has decided about " + job,
+                    () -> lines.addAll(node.lastLines(200).stream()
+                            .filter(line -> line.contains("indexer=" + job + " "))
+                            .filter(line -> line.contains(FREED) || line.contains("no early takeover"))
+                            .toList()));
+        } catch (AssertionError undecided) {
+            throw new AssertionError(String.join("\n", node.lastLines(50)), undecided);
+        }
         return lines.get(0);
     }
 
@@ -269,6 +289,7 @@ final class EarlyTakeoverIT {
         shop.change("grid_view", 7);
         NodeProcess first = start();
         eventually("the update is in progress", () -> shop.trace().contains("hold grid_view"));
+        eventually("the run is recorded", () -> isRecorded("index_cron"));
         kill(first);
         shop.set("fault-grid_view", "");
 
