@@ -1,0 +1,25 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A view update with the backlog of a very large shop. */
+@Tag("slow")
+final class LargeBacklogIT extends PhpScriptFixture {
+    @Test
+    void aMillionIdsFitIntoMemory() throws Exception {
+        shop.set("walker", "standard");
+        shop.addStorefront();
+        shop.set("discard", "on");
+        shop.database().tell("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + SEARCH + "'");
+        // Magento itself needs the rest of 256 MB.
+        memoryLimit = "170M";
+        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq * 3 FROM seq_1_to_1000000".formatted(PRICE));
+
+        assertThat(watchRun()).contains(PRICE + ": 1000000 changes indexed");
+        assertThat(shop.database().ask("SELECT COUNT(*) FROM m2_" + SEARCH + "_cl"))
+                .containsExactly("1000000");
+    }
+}
