@@ -54,7 +54,7 @@ final class Parity
         $stored = $this->shop->sql("SELECT flag_data FROM {flag} WHERE flag_code = 'indexer_coordinator_report'");
         $passed = $this->report('in-memory caches', json_decode($stored[0]['flag_data'])->unclearableCaches) && $passed;
         $this->nodes->stop();
-        return $passed;
+        return $this->report("the stand-in's types", self::unknownTypes()) && $passed;
     }
 
     /** @return iterable<string, callable(): void> */
@@ -143,6 +143,17 @@ final class Parity
         Process::await('the extension job', fn (): bool => count(file($file)) > 1);
         $minutes = array_map('strtotime', file($file, FILE_IGNORE_NEW_LINES));
         return $minutes === range(min($minutes), max($minutes), 60) ? [] : ["not once a minute; see $file"];
+    }
+
+    /** @return list<string> the types that the tests accept, although this shop should have them and does not */
+    private static function unknownTypes(): array
+    {
+        require 'app/autoload.php';
+        $exists = fn (string $type): bool => class_exists($type) || interface_exists($type);
+        $version = $exists('Magento\Framework\Mview\View\ChangelogBatchWalker\IdsContext') ? 'since' : 'until';
+        $list = file_get_contents(__DIR__ . '/../php/application/types.txt');
+        preg_match_all("/^([\\w\\\\]+)(?: $version .*)?$/m", $list, $types);
+        return array_values(array_filter($types[1], fn (string $type): bool => !$exists($type)));
     }
 
     /** @param list<string> $differences */

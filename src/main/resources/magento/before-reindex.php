@@ -4,6 +4,9 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron;
 
+use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Shop\Shop;
+
 // Records the changes that the following indexer:reindex covers. Arguments: [INDEXER]..., by default all
 Shop::run(static function (Shop $shop): bool {
     $all = array_keys($shop->indexers());

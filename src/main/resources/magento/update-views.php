@@ -4,6 +4,11 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron;
 
+use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Shop\ShopReport;
+use IndexerCoordinator\Cron\View\BacklogLimits;
+use IndexerCoordinator\Cron\View\ViewsRun;
+
 // Updates the indexer views. Arguments: [--views-only] [INDEXER=BACKLOG_LIMIT]...
 Shop::run(static function (Shop $shop): bool {
     $arguments = array_slice($_SERVER['argv'], 1);

@@ -8,6 +8,7 @@ use ErrorException;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch;
 use Magento\Framework\Mview\View\ChangelogBatchWalker;
 use Magento\OpenSearch\Model\SearchClient;
+use ReflectionException;
 
 /** The object manager and the cron jobs of the fake application. */
 final class Application
@@ -19,6 +20,7 @@ final class Application
         'first' => ['instance' => 'Jobs', 'method' => 'first', 'config_path' => 'schedule-first'],
         'second' => ['instance' => 'Jobs', 'method' => 'second', 'config_path' => 'schedule-second'],
     ];
+    private const EXTENSION_TYPES = ['Jobs', 'Extension\OwnWalker'];
     private const VIEWS = 'Magento\Framework\Mview\View\CollectionInterface';
     private const OLD_WALKER = 'Magento\Framework\Mview\View\ChangeLogBatchWalker';
 
@@ -60,6 +62,9 @@ final class Application
         if (isset($this->preferences[$type])) {
             return new $this->preferences[$type]();
         }
+        if (!KnownTypes::has($type) && !in_array($type, self::EXTENSION_TYPES, true)) {
+            throw new ReflectionException("Class \"$type\" does not exist");
+        }
         return match (basename(strtr($type, '\\', '/'))) {
             'DeploymentConfig' => new Stub(get: fn ($key, $default) => $default),
             'State' => new Stub(setAreaCode: fn ($area) => Storage::trace("area $area")),
@@ -100,7 +105,7 @@ final class Application
             'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->cleaner(),
             'ChangeLogBatchWalker' => new Walker($this->storage),
             'ChangelogBatchWalker' => Storage::setting('walker') === 'intercepted'
-                ? $this->make('OwnWalker')
+                ? $this->make('Extension\OwnWalker')
                 : new ChangelogBatchWalker($this->storage),
             'OwnWalker' => new class ($this->storage) extends ChangelogBatchWalker {
             },

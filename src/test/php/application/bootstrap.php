@@ -4,13 +4,16 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Fake;
 
-// Replaces Magento's app/bootstrap.php. Most Magento types become aliases of the fakes in this directory.
+// Replaces Magento's app/bootstrap.php. Most types in types.txt become aliases of the fakes in this directory.
 // phpcs:disable PSR1.Files.SideEffects -- Magento's bootstrap defines it too
 define('BP', getcwd());
 spl_autoload_register(static function (string $class): void {
     $name = basename(strtr($class, '\\', '/'));
     if (str_starts_with($class, __NAMESPACE__)) {
         require __DIR__ . "/$name.php";
+        return;
+    }
+    if (!KnownTypes::has($class)) {
         return;
     }
     if (is_file(__DIR__ . "/named/$name.php")) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.Signal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,21 @@ class GuardHostsIT {
     void exitCodeIsTheCommandsOwn(GuardTools tools) throws Exception {
         assertEquals(
                 5, without(tools).sh("sleep 600 & setsid sleep 600 & exit 5").exitCode());
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    void argumentsOfMagentosProgramArriveUnchanged(GuardTools tools) throws Exception {
+        List<String> checksum = List.of("sh", "-c", "printf '%s\\0' \"$@\" | cksum", "sh");
+        List<String> command = PhpScript.UPDATE_VIEWS.command(checksum, List.of());
+        String direct = new ProcessBuilder(command).start().inputReader().readLine();
+
+        assertEquals(
+                0,
+                without(tools)
+                        .run(command.toArray(String[]::new))
+                        .awaitLine(direct)
+                        .exitCode());
     }
 
     @ParameterizedTest

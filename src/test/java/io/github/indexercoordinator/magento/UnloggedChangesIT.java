@@ -97,6 +97,24 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
+    void recordsOfVersion050AreContinued() throws Exception {
+        addConfigurableProduct();
+        check(7);
+        save(7);
+        sql("""
+                DELETE FROM m2_importexport_importdata;
+                UPDATE m2_cataloginventory_stock_status SET stock_status = product_id = 100;
+                REPLACE m2_flag VALUES
+                  ('indexer_coordinator_imports',
+                    '{"counter":1,"seen":1,"open":{"1":{"age":120,"digest":"","checked":%1$d}},"time":%2$d}'),
+                  ('indexer_coordinator_links_state', '{"due":true}'),
+                  ('indexer_coordinator_restocked', '{"earlier":[1]}')""".formatted(START, START + 60));
+
+        assertThat(pricedAt(120)).containsExactlyInAnyOrder(7, 100);
+        assertThat(pricedAt(180)).isEmpty();
+    }
+
+    @Test
     void importTableOfAnOlderMagentoFailsNoRun() throws Exception {
         check(7);
         sql("ALTER TABLE m2_importexport_importdata DROP is_processed, DROP updated_at");

@@ -1,0 +1,97 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Changelog;
+
+use IndexerCoordinator\Cron\Catalog\Ids;
+use IndexerCoordinator\Cron\Shop\Database;
+use Magento\Framework\Mview\ViewInterface;
+
+/**
+ * Treats a view's changelog as a queue: a row is deleted once it is known to be indexed, and every other row is work.
+ *
+ * Magento only remembers the highest version that it has seen, so it skips a row that commits after a higher one. Such
+ * a late row is simply still there, and is moved to the end of the changelog. The row at the view's version is kept
+ * although it is processed, because Magento reads the changelog's version from its highest row.
+ */
+final class ViewQueue
+{
+    public readonly string $id;
+    public readonly ChangelogTable $log;
+    public readonly ViewRecord $record;
+
+    public function __construct(Database $database, public readonly ViewInterface $view)
+    {
+        $this->id = $view->getId();
+        $this->log = new ChangelogTable($database, $view);
+        $this->record = new ViewRecord($database, $this->id, $this->reloadVersion());
+    }
+
+    /** A full reindex may suspend the view at any time, and Magento does not reload the state itself. */
+    public function reloadVersion(): int
+    {
+        return (int) $this->view->getState()->loadByView($this->id)->getVersionId();
+    }
+
+    /** @return list<int> the entities that are not known to be indexed, in the rows up to the given version */
+    public function unprocessed(int $upTo = PHP_INT_MAX): array
+    {
+        return $this->log->entities(0, $upTo, except: $this->record->processed);
+    }
+
+    /** @param list<int> $entities */
+    public function requeue(array $entities): void
+    {
+        // Rows up to the view's version do not count as pending, because a rebuild may have covered them.
+        $this->countAsRequeued($entities, $this->log->entities($this->reloadVersion()));
+        $this->log->append($entities);
+    }
+
+    /** Makes the unprocessed rows up to the view's version pending again, and returns the number of their entities. */
+    public function recoverLateRows(int $version): int
+    {
+        $rows = $this->log->versions(0, $version, except: $this->record->processed);
+        if (!$rows->ranges()) {
+            return 0;
+        }
+        $late = $this->unprocessed($version);
+        $this->countAsRequeued($late, $this->log->entities($version));
+        $this->log->moveToEnd($rows);
+        return count($late);
+    }
+
+    /** Removes rows that are known to be indexed. Rows beyond the view's version stay pending. */
+    public function acknowledge(VersionSet $rows, int $version): void
+    {
+        if ($this->record->processed > 0 && $this->record->processed < $version) {
+            $this->log->delete([$this->record->processed]);
+        }
+        if ($rows->contains($version)) {
+            $this->record->processed = $version;
+        }
+        $this->record->save();
+        $this->log->deleteBelow($version, $rows);
+    }
+
+    /** Makes all remaining rows after the given version count as unprocessed. */
+    public function repeatAfter(int $version): void
+    {
+        if ($this->record->processed > $version) {
+            $this->record->processed = 0;
+            $this->record->save();
+        }
+    }
+
+    /**
+     * Stored before the rows are written, so that they cannot count towards whenBehind even if the run is killed.
+     *
+     * @param list<int> $entities
+     * @param list<int> $pending
+     */
+    private function countAsRequeued(array $entities, array $pending): void
+    {
+        $this->record->requeued += count(Ids::without($entities, $pending));
+        $this->record->save();
+    }
+}

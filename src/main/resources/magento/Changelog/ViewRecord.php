@@ -1,0 +1,60 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Changelog;
+
+use IndexerCoordinator\Cron\Shop\Database;
+
+/** What view updates remember about one view. Only the holder of index_cron's lock writes it. */
+final class ViewRecord
+{
+    /** The version of the one processed row that stays in the changelog. */
+    public int $processed;
+    /** How many of the pending entities were queued by us, rather than by a change in the shop. */
+    public int $requeued = 0;
+    /** @var list<int>|null entities that were indexed while a source was behind; null if there are too many to list */
+    public ?array $outdated = [];
+    /** The view's row in mview_state, as our last update left it. */
+    public string $stamp = '';
+    /** When a lock wait or a failure first postponed the pending changes. */
+    public ?int $postponedSince = null;
+
+    /** The error of a postponed view whose retries have kept failing. */
+    public ?string $lastingError = null;
+
+    /** @var array<string, mixed> */
+    private array $stored;
+
+    /** @param int $version the view's version, which counts as processed if the view has no record yet */
+    public function __construct(private Database $database, private string $view, int $version)
+    {
+        $this->processed = $version;
+        $this->stored = $database->flag("view_$view");
+        foreach (array_intersect_key($this->stored, $this->fields()) as $field => $value) {
+            $this->$field = $value;
+        }
+        $this->save();
+    }
+
+    public function save(): void
+    {
+        if ($this->fields() !== $this->stored) {
+            $this->database->setFlag("view_$this->view", $this->fields());
+            $this->stored = $this->fields();
+        }
+    }
+
+    /** @return array<string, mixed> */
+    private function fields(): array
+    {
+        return [
+            'processed' => $this->processed,
+            'requeued' => $this->requeued,
+            'outdated' => $this->outdated,
+            'stamp' => $this->stamp,
+            'postponedSince' => $this->postponedSince,
+            'lastingError' => $this->lastingError,
+        ];
+    }
+}

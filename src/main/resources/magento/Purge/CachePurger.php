@@ -1,0 +1,54 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Purge;
+
+use IndexerCoordinator\Cron\Shop\Shop;
+use Magento\Framework\Indexer\CacheContext;
+use Magento\Indexer\Model\Indexer\DeferredCacheCleaner;
+use Magento\Indexer\Model\Indexer\DeferredCacheContext;
+
+/** Collects the cache tags that indexers register, and purges them through Magento. */
+final class CachePurger
+{
+    private CacheContext $context;
+    private DeferredCacheContext $deferred;
+    private DeferredCacheCleaner $cleaner;
+
+    public function __construct(Shop $shop)
+    {
+        $this->context = $shop->objects->get(CacheContext::class);
+        $this->deferred = $shop->objects->get(DeferredCacheContext::class);
+        $this->cleaner = $shop->objects->get(DeferredCacheCleaner::class);
+    }
+
+    /** Holds purges back until take() or purge() is called. */
+    public function defer(): void
+    {
+        $this->deferred->start();
+    }
+
+    /** @return list<string> the tags that await a purge, which Magento then no longer purges by itself */
+    public function take(): array
+    {
+        // Magento counts starts and commits. An exception skips commits, after which it would never purge again.
+        while ($this->deferred->isActive()) {
+            $this->deferred->commit();
+        }
+        $tags = array_values($this->context->getIdentities());
+        $this->context->flush();
+        return $tags;
+    }
+
+    /** @param array<string> $tags purged in addition to the tags that Magento has registered */
+    public function purge(array $tags = []): void
+    {
+        $tags = array_values(array_unique([...$this->take(), ...$tags]));
+        if ($tags) {
+            $this->cleaner->start();
+            $this->context->registerTags($tags);
+            $this->cleaner->flush();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Purge;
+
+use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Shop\Database;
+
+/**
+ * Predicts the tags of the standard views that compare the index before and after an update. Repeating such an update
+ * finds no difference and purges nothing, so its tags must be known in advance.
+ */
+final class PredictedTags
+{
+    private const VIEWS = ['cataloginventory_stock', Products::INVENTORY, 'catalog_product_category'];
+    private const MAX_CHANGES = 20000;
+
+    public function __construct(private Database $database)
+    {
+    }
+
+    /** @return list<string> a superset of the tags that an update from this version purges */
+    public function of(ViewQueue $queue, int $from): array
+    {
+        if (!in_array($queue->id, self::VIEWS, true)) {
+            return [];
+        }
+        $changed = $queue->log->entities($from, limit: self::MAX_CHANGES + 1);
+        if (count($changed) > self::MAX_CHANGES) {
+            return ['cat_p', 'cat_c'];
+        }
+        $finder = new Products($this->database);
+        $products = $finder->withParents($finder->of($queue->id, $changed));
+        return [
+            ...array_map(fn (int $id): string => "cat_p_$id", $products),
+            ...array_map(fn (int $id): string => "cat_c_$id", $this->categories($products)),
+        ];
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> categories that the products are assigned to, or are still indexed in
+     */
+    private function categories(array $products): array
+    {
+        $tables = ['catalog_category_product'];
+        foreach ($this->database->ids('SELECT store_id FROM {store} WHERE store_id > 0') as $store) {
+            $tables[] = "catalog_category_product_index_store$store";
+        }
+        $categories = [];
+        foreach (array_filter($tables, $this->database->hasTable(...)) as $table) {
+            $sql = 'SELECT DISTINCT category_id FROM {' . $table . '} WHERE product_id IN (?)';
+            $categories = [...$categories, ...$this->database->ids($sql, $products)];
+        }
+        return array_values(array_unique($categories));
+    }
+}

@@ -1,0 +1,58 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Rebuild;
+
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\View\ViewDependencies;
+
+/** Acknowledges the changelog rows that successful rebuilds have covered, and lets their dependents catch up. */
+final class CompletedRebuilds
+{
+    /** @param array<string, ViewQueue> $queues */
+    public function __construct(private Shop $shop, private array $queues, private ViewDependencies $dependencies)
+    {
+    }
+
+    public function acknowledge(): void
+    {
+        $checkpoints = $completed = [];
+        foreach ($this->queues as $id => $queue) {
+            $checkpoints[$id] = RebuildCheckpoint::find($this->shop->database, $id);
+            $completed[$id] = $checkpoints[$id]?->completedAt($queue->record->stamp);
+        }
+        // In the order of the rebuilds: a dependent that was rebuilt before its source has read outdated data.
+        $completed = array_filter($completed);
+        asort($completed);
+        foreach ($completed as $id => $time) {
+            $queue = $this->queues[$id];
+            if ($queue->log->exists()) {
+                $version = $queue->reloadVersion();
+                $current = $this->rebuiltAfter($time, $completed);
+                $this->dependencies->indexed($queue, $queue->unprocessed($version), except: $current);
+                $queue->acknowledge($checkpoints[$id]->rows, $version);
+            }
+            $checkpoints[$id]->discard();
+            unset($completed[$id]);
+        }
+    }
+
+    /**
+     * @param array<string, string> $completed by view, when its rebuild succeeded
+     * @return list<string> the views whose index is invalid, or whose rebuild followed the given time
+     */
+    private function rebuiltAfter(string $time, array $completed): array
+    {
+        $views = [];
+        foreach ($this->shop->indexers() as $id => ['view_id' => $view]) {
+            $indexer = $this->shop->indexer($id);
+            $rebuilt = $indexer->getStatus() === 'working' || isset($completed[$view]);
+            if ($indexer->isInvalid() || ($rebuilt && $indexer->getState()->getUpdated() >= $time)) {
+                $views[] = $view;
+            }
+        }
+        return $views;
+    }
+}

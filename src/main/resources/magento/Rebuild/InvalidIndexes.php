@@ -1,0 +1,94 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Rebuild;
+
+use IndexerCoordinator\Cron\Purge\CachePurger;
+use IndexerCoordinator\Cron\Search\RejectedProducts;
+use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\Shop;
+use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
+use Magento\Indexer\Model\Processor;
+use Throwable;
+
+/** Runs Magento's job for invalid indexes, limited to the indexers that the run's locks cover. */
+final class InvalidIndexes
+{
+    public function __construct(private Shop $shop)
+    {
+    }
+
+    /** @param list<string> $ids */
+    public function rebuild(array $ids): bool
+    {
+        $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
+        $failed = [];
+        $enabled = array_intersect(array_keys($this->shop->indexers()), $ids);
+        foreach ($enabled as $id) {
+            $sources = array_intersect($dependencies->getIndexerIdsToRunBefore($id), $enabled);
+            if (array_intersect($sources, $failed)) {
+                echo "$id: skipped, because an index that it reads could not be built\n";
+                $failed[] = $id;
+                continue;
+            }
+            try {
+                $this->rebuildIfInvalid($id, $sources);
+            } catch (Throwable $error) {
+                $this->shop->report($id, $error);
+                (new CachePurger($this->shop))->purge();
+                $failed[] = $id;
+            }
+        }
+        return !$failed;
+    }
+
+    /** @param array<string> $sources */
+    private function rebuildIfInvalid(string $id, array $sources): void
+    {
+        // Magento marks an index valid before it purges. After a crash in between, only a rebuild yields the tags.
+        $unpurged = "unpurged_$id";
+        if ($this->shop->database->flag($unpurged)) {
+            $this->shop->invalidate($id);
+        }
+        if (!$this->shop->indexer($id)->isInvalid() || $this->defers($id, $sources)) {
+            return;
+        }
+        $started = time();
+        SearchWrites::check($this->shop);
+        if ($id === 'catalogsearch_fulltext') {
+            (new RejectedProducts($this->shop))->forgetOverflow();
+        }
+        $this->shop->database->setFlag($unpurged, ['since' => $started]);
+        RebuildCheckpoint::record($this->shop, [$id]);
+        $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
+        $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
+        $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
+        $this->shop->database->setFlag($unpurged, []);
+
+        $indexer = $this->shop->indexer($id);
+        if ($indexer->isValid()) {
+            $duration = gmdate('H:i:s', time() - $started);
+            echo "{$indexer->getTitle()} index has been rebuilt successfully in $duration\n";
+        } else {
+            echo "$id: still {$indexer->getStatus()}; Magento skipped it, or it was invalidated during the build\n";
+        }
+    }
+
+    /**
+     * An index waits for a source that was invalidated during this run. It waits only once, because the shop may
+     * invalidate that source during each of its rebuilds.
+     *
+     * @param array<string> $sources
+     */
+    private function defers(string $id, array $sources): bool
+    {
+        $invalid = array_filter($sources, fn (string $source): bool => $this->shop->indexer($source)->isInvalid());
+        $defers = $invalid && !$this->shop->database->flag("deferred_$id");
+        $this->shop->database->setFlag("deferred_$id", $defers ? ['since' => time()] : []);
+        if ($defers) {
+            printf("%s: left for the next run, because %s is invalid again\n", $id, reset($invalid));
+        }
+        return $defers;
+    }
+}

@@ -1,0 +1,55 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Shop;
+
+use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
+use IndexerCoordinator\Cron\Extension\ExtensionJobs;
+use IndexerCoordinator\Cron\Search\SearchWrites;
+
+/** Stores facts that only Magento knows in its database, where all nodes read them without starting PHP. */
+final class ShopReport
+{
+    private const FLAG = 'report';
+
+    public function __construct(private Shop $shop)
+    {
+    }
+
+    public function publish(): void
+    {
+        $declarations = [];
+        foreach ($this->shop->indexers() as $id => $indexer) {
+            $declarations[$id] = [$indexer['view_id'], $indexer['shared_index'] ?? '', $indexer['dependencies'] ?? []];
+            $this->storeInvalidStatus($id);
+        }
+        $report = [
+            'indexers' => array_keys($declarations),
+            'fingerprint' => md5(serialize($declarations)),
+            'customWalkers' => ChangelogWalk::viewsOfExtensions($this->shop),
+            'searchChecked' => SearchWrites::check($this->shop),
+            'unclearableCaches' => CatalogCaches::unclearable($this->shop->objects),
+            'fileCache' => ini_get('opcache.enable') && ini_get('opcache.enable_cli') && ini_get('opcache.file_cache'),
+            'nextJob' => (new ExtensionJobs($this->shop))->nextDue(),
+        ];
+        if ($report !== $this->shop->database->flag(self::FLAG)) {
+            $this->shop->database->setFlag(self::FLAG, $report);
+        }
+    }
+
+    /** Magento also treats an indexer as invalid if it has no row, or is "working" without its application lock. */
+    private function storeInvalidStatus(string $id): void
+    {
+        $state = $this->shop->indexer($id)->getState();
+        if (!$state->getId()) {
+            $state->save();
+        } elseif ($state->getData('status') === 'working' && $state->getStatus() === 'invalid') {
+            $this->shop->database->execute(
+                "UPDATE {indexer_state} SET status = 'invalid'"
+                    . " WHERE indexer_id = ? AND status = 'working' AND updated <=> ?",
+                [$id, $state->getUpdated()]
+            );
+        }
+    }
+}

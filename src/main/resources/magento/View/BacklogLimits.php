@@ -1,0 +1,47 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\View;
+
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Shop\Shop;
+use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
+
+/** Implements whenBehind: leaves a large backlog to a full reindex. */
+final class BacklogLimits
+{
+    /** @param array<string, int> $limits by indexer, the backlog above which it is rebuilt in full instead */
+    public function __construct(private Shop $shop, private array $limits)
+    {
+    }
+
+    /** Returns whether a full reindex will process the view's changes. */
+    public function deferToFullReindex(ViewQueue $queue, int $version): bool
+    {
+        foreach (array_intersect(array_keys($this->limits), $this->shop->indexersOf($queue->id)) as $id) {
+            $indexer = $this->shop->indexer($id);
+            // Late and requeued changes can wait for a rebuild that is due anyway, but they never cause one.
+            $backlog = $indexer->isInvalid()
+                ? count($queue->unprocessed())
+                : count($queue->log->entities($version)) - $queue->record->requeued;
+            if ($backlog > $this->limits[$id]) {
+                if ($indexer->isValid()) {
+                    $this->invalidateWithDependents($id);
+                }
+                echo "$queue->id: $backlog changes pending, left to a full reindex\n";
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private function invalidateWithDependents(string $indexer): void
+    {
+        $this->shop->invalidate($indexer);
+        $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
+        foreach ($dependencies->getIndexerIdsToRunAfter($indexer) as $dependent) {
+            $this->invalidateWithDependents($dependent);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\View;
+
+use IndexerCoordinator\Cron\Shop\Shop;
+use Magento\Framework\Logger\Monolog;
+use Throwable;
+
+/** Limits how long a view update waits for database locks, and tells lock conflicts from other errors. */
+final class LockWaits
+{
+    private const TIMEOUT = '/Lock wait timeout exceeded|Could not acquire lock for index/';
+    private const DEADLOCK = '/Deadlock found when trying to get lock/';
+
+    private const FULL_WAIT = 10;
+    private const SHORT_WAIT = 3;
+    /** After this many seconds, a postponed view gets the full wait again. A busy shop could otherwise starve it. */
+    private const SHORT_WAIT_PERIOD = 300;
+
+    private bool $timedOut = false;
+    private string $logged = '';
+
+    public function __construct(private Shop $shop)
+    {
+        $this->setTimeout(self::FULL_WAIT);
+        // The catalog rule indexer logs the cause, and then throws an exception without it.
+        $shop->objects->get(Monolog::class)->pushProcessor(function (mixed $record): mixed {
+            if (preg_match(self::TIMEOUT, $record['message']) || preg_match(self::DEADLOCK, $record['message'])) {
+                $this->logged = $record['message'];
+            }
+            return $record;
+        });
+    }
+
+    /** Runs one attempt at a view. */
+    public function limit(?int $postponedSince, callable $attempt): void
+    {
+        $this->logged = '';
+        $this->setTimeout(match (true) {
+            // One transaction usually blocks several views, so only the first waits long. MySQL raises 0 to 1.
+            $this->timedOut => $postponedSince === null ? 1 : 0,
+            $postponedSince === null => self::FULL_WAIT,
+            $this->shop->now() - $postponedSince < self::SHORT_WAIT_PERIOD => self::SHORT_WAIT,
+            default => self::FULL_WAIT,
+        });
+        try {
+            $attempt();
+        } finally {
+            $this->setTimeout(self::FULL_WAIT);
+        }
+    }
+
+    public function isTimeout(Throwable $error): bool
+    {
+        $timedOut = $this->matches(self::TIMEOUT, $error);
+        $this->timedOut = $this->timedOut || $timedOut;
+        return $timedOut;
+    }
+
+    public function isDeadlock(Throwable $error): bool
+    {
+        return $this->matches(self::DEADLOCK, $error);
+    }
+
+    private function setTimeout(int $seconds): void
+    {
+        $this->shop->database->execute("SET SESSION innodb_lock_wait_timeout = $seconds, lock_wait_timeout = $seconds");
+    }
+
+    private function matches(string $pattern, Throwable $error): bool
+    {
+        // A Throwable's string includes the messages of its causes. Magento_DataExporter collects them in a list.
+        $errors = [$error, ...(method_exists($error, 'getErrors') ? (array) $error->getErrors() : [])];
+        $causes = array_filter($errors, fn (mixed $cause): bool => $cause instanceof Throwable);
+        return preg_match($pattern, $this->logged . implode("\n", $causes)) === 1;
+    }
+}

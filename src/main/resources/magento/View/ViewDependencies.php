@@ -1,0 +1,246 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\View;
+
+use IndexerCoordinator\Cron\Catalog\Ids;
+use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\Salability;
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Repair\BundleStock;
+use IndexerCoordinator\Cron\Repair\RemovedLinks;
+use IndexerCoordinator\Cron\Repair\SavedStock;
+use IndexerCoordinator\Cron\Search\SearchDocuments;
+use IndexerCoordinator\Cron\Shop\Shop;
+use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
+
+/**
+ * Queues entities again for views that indexed them from outdated data. Magento's cron leaves them stale.
+ *
+ * An entity is outdated in a view if one of the view's sources had not indexed it yet. It is queued again as soon as
+ * the source has done so, by an update or by a rebuild.
+ */
+final class ViewDependencies
+{
+    public const RULES = 'catalogrule_product';
+    public const PRICE = 'catalog_product_price';
+    public const SEARCH = 'catalogsearch_fulltext';
+    /** The views that read the links, stock or options of a product. */
+    public const PRODUCT_VIEWS = [
+        ...self::STOCKS, self::CATEGORIES, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH,
+    ];
+
+    private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
+    private const CATEGORIES = 'catalog_product_category';
+    private const ATTRIBUTES = 'catalog_product_attribute';
+    /** By source, the dependents that miss some of its changes: those of tier prices, websites, anchors and rules. */
+    private const UNSUBSCRIBED = [
+        self::PRICE => [self::SEARCH],
+        self::CATEGORIES => [self::RULES, self::ATTRIBUTES],
+        Products::CATEGORY_TREE => [self::SEARCH],
+        Products::RULE_DEFINITIONS => [self::PRICE],
+    ];
+    private const FORMER_PRODUCTS = 'former_rule_products';
+    /** If more entities are outdated in a view, it repeats everything that its sources index. */
+    private const MAX_OUTDATED = 20000;
+
+    /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
+    private array $sources = [
+        self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
+        self::ATTRIBUTES => [self::CATEGORIES],
+        self::PRICE => [...self::STOCKS, self::RULES],
+        self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
+    ];
+
+    private Products $products;
+
+    /** @param array<string, ViewQueue> $queues */
+    public function __construct(private Shop $shop, private array $queues)
+    {
+        $this->products = new Products($shop->database);
+        $dependencies = $shop->objects->get(DependencyInfoProviderInterface::class);
+        $indexers = $shop->indexers();
+        foreach ($indexers as $id => $indexer) {
+            $declared = array_intersect($dependencies->getIndexerIdsToRunBefore($id), array_keys($indexers));
+            foreach (array_merge(...array_map($shop->sharingIndex(...), $declared)) as $source) {
+                $this->sources[$indexer['view_id']][] = $indexers[$source]['view_id'];
+            }
+        }
+    }
+
+    /** @return array<string, ViewQueue> in Magento's order, except that each view follows its sources */
+    public function inOrder(): array
+    {
+        $ordered = $visited = [];
+        $visit = function (string $view) use (&$visit, &$ordered, &$visited): void {
+            if (isset($this->queues[$view]) && !isset($visited[$view])) {
+                $visited[$view] = true;
+                array_map($visit, $this->sources[$view] ?? []);
+                $ordered[$view] = $this->queues[$view];
+            }
+        };
+        array_map($visit, array_keys($this->queues));
+        return $ordered;
+    }
+
+    /**
+     * Must be called before the rows are acknowledged, so that a killed run repeats it.
+     *
+     * @param list<int> $entities the ids that the view has just indexed
+     * @param list<string> $except dependents that need no requeuing
+     */
+    public function indexed(ViewQueue $queue, array $entities, array $except = []): void
+    {
+        $queue->record->outdated = $this->outdated($queue, $entities);
+        $former = $this->formerProducts($queue);
+        $products = Ids::distinct([...$former, ...$this->products->of($queue->id, $entities)]);
+        if ($queue->id === Products::INVENTORY) {
+            (new SavedStock($this->shop, $this))->check($products);
+        }
+        // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
+        if (in_array($queue->id, [...self::STOCKS, self::SEARCH], true)) {
+            (new BundleStock($this->shop, $this))->check($products);
+        }
+        $stale = $this->staleAfter($queue->id, $products);
+        foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
+            // A view without a changelog reports its own failure.
+            if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
+                $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $products : $stale);
+            }
+        }
+        if ($former) {
+            $this->shop->database->setFlag(self::FORMER_PRODUCTS, []);
+        }
+        // A deletion fires only the triggers of the product table, which the price view has.
+        if ($queue->id === self::PRICE && $deleted = $this->products->deleted($products)) {
+            (new RemovedLinks($this->shop->database))->suspect();
+            // The attribute view follows that of categories, unless that one is updated on save.
+            $this->changed($deleted, [isset($this->queues[self::CATEGORIES]) ? self::CATEGORIES : self::ATTRIBUTES]);
+        }
+    }
+
+    /**
+     * Writes the changelog rows that a trigger would have written. Like those, they count towards whenBehind.
+     *
+     * @param list<int> $products
+     * @param list<string> $views
+     */
+    public function changed(array $products, array $views): void
+    {
+        foreach (array_intersect_key($this->queues, array_flip($views)) as $id => $queue) {
+            if ($products && $queue->log->exists()) {
+                $queue->log->append($this->products->entitiesIn($id, $products));
+            }
+        }
+    }
+
+    private function missesChanges(string $dependent, string $source): bool
+    {
+        if ([$dependent, $source] === [self::RULES, Products::CATEGORY_TREE]) {
+            // Without such a rule, the pages of a whole branch would be purged for nothing.
+            $sql = "SELECT rule_id FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%category_ids%'";
+            return (bool) $this->shop->database->ids($sql);
+        }
+        return in_array($dependent, self::UNSUBSCRIBED[$source] ?? [], true);
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> the products whose change of stock has not reached the other indexes
+     */
+    private function staleAfter(string $view, array $products): array
+    {
+        return [
+            ...(in_array($view, self::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
+            // The saving process updates prices, rules and search, in this order. The document shows if it got there.
+            ...($view === Products::INVENTORY ? (new SearchDocuments($this->shop))->outdated($products) : []),
+        ];
+    }
+
+    /**
+     * Up to Magento 2.4.7, the view of rules replaces their tables, which fires no trigger. The products that a rule
+     * will no longer match can be found only before that, so they are stored until an update or rebuild succeeds.
+     */
+    public function beforeUpdate(ViewQueue $queue, int $from): void
+    {
+        if ($queue->id === Products::RULE_DEFINITIONS) {
+            $stored = $this->formerProducts($queue);
+            if ($new = Ids::without($this->products->of($queue->id, $queue->log->entities($from)), $stored)) {
+                $this->shop->database->setFlag(self::FORMER_PRODUCTS, ['ids' => [...$stored, ...$new]]);
+            }
+        }
+    }
+
+    /** @return list<int> */
+    private function formerProducts(ViewQueue $queue): array
+    {
+        $isRules = $queue->id === Products::RULE_DEFINITIONS;
+        return $isRules ? $this->shop->database->flag(self::FORMER_PRODUCTS)['ids'] ?? [] : [];
+    }
+
+    /**
+     * The inventory view updates prices and search itself, but only for products whose salability it changes. Repeating
+     * an update that has failed halfway changes nothing, so its products are queued for those views.
+     */
+    public function interrupted(ViewQueue $queue, int $from): void
+    {
+        if ($queue->id !== Products::INVENTORY) {
+            return;
+        }
+        $products = $this->products->of($queue->id, $queue->log->entities($from));
+        foreach (array_intersect_key($this->queues, array_flip([self::PRICE, self::SEARCH])) as $dependent) {
+            if ($dependent->log->exists()) {
+                $dependent->requeue(Ids::without($products, $dependent->unprocessed()));
+            }
+        }
+    }
+
+    /**
+     * @param list<int> $indexed
+     * @return list<int>|null null if there are too many
+     */
+    private function outdated(ViewQueue $queue, array $indexed): ?array
+    {
+        $earlier = $queue->record->outdated;
+        $waiting = [];
+        foreach (array_intersect_key($this->queues, array_flip($this->sources[$queue->id] ?? [])) as $id => $source) {
+            if ($source->record->outdated === null) {
+                return $earlier === null ? null : self::limited([...$earlier, ...$indexed]);
+            }
+            $unprocessed = $source->log->exists() ? $this->products->of($id, $source->unprocessed()) : [];
+            $waiting = [...$waiting, ...$source->record->outdated, ...$unprocessed];
+        }
+        return self::limited($earlier === null ? $waiting : Ids::common([...$earlier, ...$indexed], $waiting));
+    }
+
+    /**
+     * @param list<int> $ids
+     * @return list<int>|null
+     */
+    private static function limited(array $ids): ?array
+    {
+        $distinct = Ids::distinct($ids);
+        return count($distinct) > self::MAX_OUTDATED ? null : $distinct;
+    }
+
+    /**
+     * @param list<int> $indexed the ids that the source has just indexed
+     * @param list<int> $stale the ids that are outdated in the dependent, whenever it has indexed them
+     */
+    private function requeue(ViewQueue $dependent, array $indexed, array $stale): void
+    {
+        $outdated = $dependent->record->outdated;
+        $stale = Ids::distinct([...$stale, ...($outdated === null ? $indexed : Ids::common($indexed, $outdated))]);
+        if (RebuildCheckpoint::find($this->shop->database, $dependent->id) !== null) {
+            // The rebuild will cover the dependent's own rows, although it may have read the source too early.
+            $stale = Ids::distinct([...$stale, ...Ids::common($indexed, $dependent->unprocessed())]);
+        } elseif ($stale) {
+            $stale = Ids::without($stale, $dependent->unprocessed());
+        }
+        if ($stale) {
+            $dependent->requeue($stale);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\View;
+
+use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Purge\PredictedTags;
+use IndexerCoordinator\Cron\Purge\PurgeJournal;
+use IndexerCoordinator\Cron\Rebuild\CompletedRebuilds;
+use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\Shop;
+use Throwable;
+
+/** Brings one view up to date with Magento's view job (Processor::updateMview). */
+final class ViewUpdater
+{
+    private CompletedRebuilds $rebuilds;
+    private bool $jobCalled = false;
+
+    /** @param array<string, ViewQueue> $queues */
+    public function __construct(
+        private Shop $shop,
+        array $queues,
+        private ViewDependencies $dependencies,
+        private PurgeJournal $journal,
+        private BacklogLimits $limits
+    ) {
+        $this->rebuilds = new CompletedRebuilds($shop, $queues, $dependencies);
+    }
+
+    public function update(ViewQueue $queue): void
+    {
+        $from = $queue->reloadVersion();
+        if (!$queue->view->isIdle()) {
+            return;
+        }
+        $checkpoint = RebuildCheckpoint::find($this->shop->database, $queue->id);
+        if ($checkpoint !== null) {
+            $this->rebuilds->acknowledge();
+        }
+        $head = $queue->log->head();
+        // If the changelog was recreated, the remembered version would name a different row.
+        $queue->repeatAfter(min($head, $from));
+        if ($head < $from) {
+            // After a reset of the changelog's counter, requeued rows would be skipped too. Nodes report this state.
+            return;
+        }
+        if ($head === $from && !$queue->unprocessed()) {
+            $queue->record->requeued = 0;
+            return;
+        }
+        if ($this->isRebuilding($queue) || $this->limits->deferToFullReindex($queue, $from)) {
+            return;
+        }
+        $late = $queue->recoverLateRows($from);
+        if ($late > 0) {
+            printf("%s: %s recovered\n", $queue->id, self::count($late, 'late change'));
+        }
+        if ($this->indexPending($queue, $from)) {
+            $checkpoint?->discard();
+        }
+    }
+
+    /** Cron calls the job, and therefore its plugins, even if nothing has changed. */
+    public function callJobAtLeastOnce(): void
+    {
+        if (!$this->jobCalled) {
+            SelectedViews::select([]);
+            $this->shop->runJob(Shop::UPDATE_VIEWS, time());
+        }
+    }
+
+    /** Returns whether Magento has indexed the changes. */
+    private function indexPending(ViewQueue $queue, int $from): bool
+    {
+        $started = microtime(true);
+        // Other views can write to the search index too.
+        SearchWrites::check($this->shop);
+        $this->dependencies->beforeUpdate($queue, $from);
+        $predicted = (new PredictedTags($this->shop->database))->of($queue, $from);
+        $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from);
+        $this->journal->begin($queue->id, $from, $predicted);
+        // The node reads this line and the one with the result (ViewTracker.java).
+        echo "$queue->id: updating\n";
+        try {
+            // Only rows that are committed before Magento reads the changelog are certain to be indexed.
+            $rows = $queue->log->versions($from);
+            $to = $this->runJob($queue, $from);
+        } catch (Throwable $error) {
+            // Magento's own reset is lost if it ran inside a transaction that the view left open.
+            $this->shop->resetView($queue->id);
+            $this->dependencies->interrupted($queue, $from);
+            $this->journal->commit($predicted);
+            throw $error;
+        } finally {
+            ChangelogWalk::$current = null;
+        }
+        $this->journal->commit([]);
+        if ($to <= $from) {
+            $pending = self::count(count($queue->log->entities($from)), 'change');
+            echo "$queue->id: skipped by Magento (suspended or locked), $pending pending\n";
+            return false;
+        }
+        $indexed = $walk->indexed($to);
+        $this->dependencies->indexed($queue, $indexed);
+        $queue->record->requeued = 0;
+        $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
+        // Printed before the rows are acknowledged, so that a kill cannot leave an update unreported.
+        $seconds = microtime(true) - $started;
+        printf("%s: %s indexed in %.1f s\n", $queue->id, self::count(count($indexed), 'change'), $seconds);
+        $queue->acknowledge($rows, $to);
+        return true;
+    }
+
+    /** Returns the version up to which Magento has indexed the view. */
+    private function runJob(ViewQueue $queue, int $from): int
+    {
+        // A rebuild that starts after this check sees all the rows that the caller is going to acknowledge.
+        if ($this->isRebuilding($queue) || $queue->reloadVersion() !== $from) {
+            return $from;
+        }
+        SelectedViews::select([$queue->view]);
+        $this->jobCalled = true;
+        $this->shop->runJob(Shop::UPDATE_VIEWS, time());
+        // Not reloaded, because a rebuild may have moved the stored version by now.
+        return (int) $queue->view->getState()->getVersionId();
+    }
+
+    /**
+     * The view's status is not enough: an update that coincides with the start of a rebuild overwrites "suspended".
+     * Later updates would then write to the table that the rebuild is about to replace.
+     */
+    private function isRebuilding(ViewQueue $queue): bool
+    {
+        return (bool) array_filter($this->shop->indexersOf($queue->id), $this->shop->isRebuilding(...));
+    }
+
+    private static function count(int $count, string $noun): string
+    {
+        return $count === 1 ? "1 $noun" : "$count {$noun}s";
+    }
+}

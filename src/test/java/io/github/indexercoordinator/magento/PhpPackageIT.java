@@ -1,0 +1,162 @@
+package io.github.indexercoordinator.magento;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.indexercoordinator.config.host.Version;
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.vertx.core.Future;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The PHP package reaches PHP whole, and names only types that exist. */
+final class PhpPackageIT {
+    private static final Path SOURCES = Path.of("src/main/resources/magento").toAbsolutePath();
+    private static final Path FAKES = Path.of("src/test/php").toAbsolutePath();
+    /** The limits of Linux, with the default stack size. */
+    private static final int ARGUMENT_BYTES = 128 * 1024;
+
+    private static final int COMMAND_BYTES = 2 * 1024 * 1024;
+
+    @TempDir
+    private Path shop;
+
+    @ParameterizedTest
+    @EnumSource
+    void commandUsesLessThanHalfOfEachSizeLimit(PhpScript script) {
+        List<Integer> sizes = script.command(List.of("php"), List.of()).stream()
+                .map(word -> word.getBytes(UTF_8).length + 1)
+                .toList();
+
+        assertThat(sizes).allMatch(size -> size < ARGUMENT_BYTES / 2);
+        assertThat(sizes.stream().mapToInt(size -> size).sum()).isLessThan(COMMAND_BYTES / 2);
+    }
+
+    /** A node can pass other characters only in a UTF-8 locale. */
+    @ParameterizedTest
+    @EnumSource
+    void commandIsAscii(PhpScript script) {
+        assertThat(String.join("", script.command(List.of(), List.of()))).matches("\\p{ASCII}*");
+    }
+
+    static Stream<String> classPaths() {
+        String jar = "target/indexer-coordinator";
+        return Stream.of("target/classes", jar + ".jar", jar + "-" + Version.current() + ".jar");
+    }
+
+    @ParameterizedTest
+    @MethodSource("classPaths")
+    void everyClassIsFoundIn(String classPath) throws Exception {
+        URL vertx = Future.class.getProtectionDomain().getCodeSource().getLocation();
+        URL[] urls = {Path.of(classPath).toUri().toURL(), vertx};
+        List<String> expected = sources().stream()
+                .map(file -> SOURCES.relativize(Path.of(file)).toString())
+                .filter(path -> path.contains("/"))
+                .toList();
+        try (URLClassLoader classes = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader())) {
+            Class<?> scripts = classes.loadClass(PhpScript.class.getName());
+            List<?> command = (List<?>) scripts.getMethod("command", List.class, Collection.class)
+                    .invoke(scripts.getEnumConstants()[0], List.of(), List.of());
+
+            assertThat(command.stream()
+                            .map(word -> word.toString().lines().findFirst().orElseThrow()))
+                    .containsAll(expected);
+        }
+    }
+
+    @Test
+    void everyTypeThatTheCodeNamesCanBeLoaded() throws Exception {
+        assertThat(run(Files.readString(FAKES.resolve("load-classes.php")), sources()))
+                .isEmpty();
+    }
+
+    @Test
+    void standInRefusesAnUnknownType() throws Exception {
+        Path misspelled = Files.writeString(shop.resolve("A.php"), """
+                <?php
+                namespace IndexerCoordinator\\Cron\\View;
+                use Magento\\Framework\\App\\FlagManager;
+                new ViewsRun(new Shop(FlagManager::class));
+                """);
+
+        assertThat(run(Files.readString(FAKES.resolve("load-classes.php")), List.of(misspelled.toString())))
+                .isEqualTo("""
+                        A.php: Magento\\Framework\\App\\FlagManager
+                        A.php: IndexerCoordinator\\Cron\\View\\Shop
+                        """);
+    }
+
+    @Test
+    void errorNamesItsFileAndLine() throws Exception {
+        List<String> lines = Files.readAllLines(SOURCES.resolve("Catalog/Ids.php"));
+        int line = lines.indexOf("    public static function distinct(array $ids): array") + 1;
+
+        assertThat(run("<?php IndexerCoordinator\\Cron\\Catalog\\Ids::distinct(1);", List.of()))
+                .contains("indexer-coordinator://Catalog/Ids.php:" + line + "\n");
+    }
+
+    @Test
+    void scriptSeesOnlyItsOwnArguments() throws Exception {
+        String script = "<?php echo implode('|', [$_SERVER['argc'], ...array_slice($_SERVER['argv'], 1)]);";
+
+        assertThat(run(script, List.of("--views-only", "--", "a=1"))).isEqualTo("4|--views-only|--|a=1");
+    }
+
+    @Test
+    void packageRunsWithoutStreamWrappers() throws Exception {
+        List<String> php = List.of("php", "-d", "disable_functions=stream_wrapper_register");
+
+        assertThat(run(php, "<?php echo IndexerCoordinator\\Cron\\Catalog\\Ids::distinct([7])[0];", List.of()))
+                .isEqualTo("7");
+    }
+
+    @Test
+    void lookingForAFileOfAStackTraceCausesNoWarning() throws Exception {
+        assertThat(run("<?php var_export(is_file(__FILE__));", List.of())).isEqualTo("false");
+    }
+
+    /** As with su -c or ssh. The whole command then has the limit of one argument. */
+    @Test
+    void wrapperMayJoinTheArguments() throws Exception {
+        List<String> wrapper = List.of("bash", "-c", "exec bash -c \"php $(printf '%q ' \"$@\")\"", "wrapper");
+
+        assertThat(run(wrapper, "<?php echo 'started';", List.of())).isEqualTo("started");
+    }
+
+    private static List<String> sources() throws Exception {
+        try (Stream<Path> files = Files.walk(SOURCES)) {
+            return files.filter(Files::isRegularFile).map(Path::toString).toList();
+        }
+    }
+
+    private String run(String script, List<String> arguments) throws Exception {
+        return run(List.of("php", "-d", "display_errors=1"), script, arguments);
+    }
+
+    /** Runs the package with this source in place of {@code update-views.php}, and returns the output. */
+    private String run(List<String> php, String script, List<String> arguments) throws Exception {
+        assumeTrue(new ProcessBuilder("sh", "-c", "command -v php").start().waitFor() == 0, "needs php");
+        Files.createDirectories(shop.resolve("app"));
+        Files.createSymbolicLink(shop.resolve("app/bootstrap.php"), FAKES.resolve("application/bootstrap.php"));
+        Files.writeString(Files.createDirectories(shop.resolve("var")).resolve("walker"), "standard");
+        List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.command(php, arguments));
+        command.replaceAll(word -> word.startsWith("update-views.php\n") ? "update-views.php\n" + script : word);
+        Process process = new ProcessBuilder(command)
+                .directory(shop.toFile())
+                .redirectErrorStream(true)
+                .start();
+        return new String(process.getInputStream().readAllBytes(), UTF_8);
+    }
+}
