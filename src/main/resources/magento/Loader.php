@@ -23,13 +23,17 @@ final class Loader
     public mixed $context = null;
     private string $unread = '';
 
-    /** Takes the files from the arguments, and loads their classes on demand. */
-    public static function install(): void
+    /**
+     * Takes the files from the arguments, and loads their classes on demand.
+     *
+     * @param (callable(string): string)|null $decode for sources that are not plain text
+     */
+    public static function install(?callable $decode = null): void
     {
         [$program, $arguments] = [$_SERVER['argv'][0], array_slice($_SERVER['argv'], 1)];
         while (($file = array_shift($arguments) ?? '--') !== '--') {
             [$path, $source] = explode("\n", $file, 2) + [1 => ''];
-            self::$sources[$path] = $source;
+            self::$sources[$path] = $decode === null ? $source : $decode($source);
         }
         $GLOBALS['argv'] = $_SERVER['argv'] = [$program, ...$arguments];
         $GLOBALS['argc'] = $_SERVER['argc'] = count($_SERVER['argv']);

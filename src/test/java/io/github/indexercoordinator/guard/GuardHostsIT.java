@@ -9,6 +9,7 @@ import io.github.indexercoordinator.testing.Signal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -43,7 +44,8 @@ class GuardHostsIT {
     @MethodSource("hosts")
     void argumentsOfMagentosProgramArriveUnchanged(GuardTools tools) throws Exception {
         List<String> checksum = List.of("sh", "-c", "printf '%s\\0' \"$@\" | cksum", "sh");
-        List<String> command = PhpScript.UPDATE_VIEWS.command(checksum, List.of());
+        List<String> command = new ArrayList<>(checksum);
+        command.addAll(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of()));
         String direct = new ProcessBuilder(command).start().inputReader().readLine();
 
         assertEquals(

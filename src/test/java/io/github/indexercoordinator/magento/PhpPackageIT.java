@@ -48,7 +48,7 @@ final class PhpPackageIT {
     @ParameterizedTest
     @EnumSource
     void commandIsAscii(PhpScript script) {
-        assertThat(String.join("", script.command(List.of(), List.of()))).matches("\\p{ASCII}*");
+        assertThat(String.join("", script.command(List.of("php"), List.of()))).matches("\\p{ASCII}*");
     }
 
     static Stream<String> classPaths() {
@@ -68,7 +68,7 @@ final class PhpPackageIT {
         try (URLClassLoader classes = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader())) {
             Class<?> scripts = classes.loadClass(PhpScript.class.getName());
             List<?> command = (List<?>) scripts.getMethod("command", List.class, Collection.class)
-                    .invoke(scripts.getEnumConstants()[0], List.of(), List.of());
+                    .invoke(scripts.getEnumConstants()[0], List.of("php"), List.of());
 
             assertThat(command.stream()
                             .map(word -> word.toString().lines().findFirst().orElseThrow()))
@@ -130,9 +130,14 @@ final class PhpPackageIT {
     /** As with su -c or ssh. The whole command then has the limit of one argument. */
     @Test
     void wrapperMayJoinTheArguments() throws Exception {
-        List<String> wrapper = List.of("bash", "-c", "exec bash -c \"php $(printf '%q ' \"$@\")\"", "wrapper");
+        List<String> wrapper =
+                List.of("bash", "-c", "exec bash -c \"php -d display_errors=1 $(printf '%q ' \"$@\")\"", "wrapper");
 
-        assertThat(run(wrapper, "<?php echo 'started';", List.of())).isEqualTo("started");
+        List<String> command = PhpScript.UPDATE_VIEWS.command(wrapper, List.of());
+
+        assertThat(String.join(" ", command).length()).isLessThan(ARGUMENT_BYTES * 3 / 4);
+        // The fake application has no database here, which it notices only after the script has started it.
+        assertThat(execute(command)).contains("indexer-coordinator://Shop/Shop.php(");
     }
 
     private static List<String> sources() throws Exception {
@@ -147,12 +152,16 @@ final class PhpPackageIT {
 
     /** Runs the package with this source in place of {@code update-views.php}, and returns the output. */
     private String run(List<String> php, String script, List<String> arguments) throws Exception {
+        List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.command(php, arguments));
+        command.replaceAll(word -> word.startsWith("update-views.php\n") ? "update-views.php\n" + script : word);
+        return execute(command);
+    }
+
+    private String execute(List<String> command) throws Exception {
         assumeTrue(new ProcessBuilder("sh", "-c", "command -v php").start().waitFor() == 0, "needs php");
         Files.createDirectories(shop.resolve("app"));
         Files.createSymbolicLink(shop.resolve("app/bootstrap.php"), FAKES.resolve("application/bootstrap.php"));
         Files.writeString(Files.createDirectories(shop.resolve("var")).resolve("walker"), "standard");
-        List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.command(php, arguments));
-        command.replaceAll(word -> word.startsWith("update-views.php\n") ? "update-views.php\n" + script : word);
         Process process = new ProcessBuilder(command)
                 .directory(shop.toFile())
                 .redirectErrorStream(true)
