@@ -76,6 +76,8 @@ final class Application
                 getView: fn ($id) => ['walker' => self::walkerOf($id)],
             ),
             'EngineResolverInterface' => new Stub(getCurrentSearchEngine: Storage::setting('engine') ?: 'opensearch'),
+            'IndexBuilder' => $this->indexing->rules,
+            'ReindexRuleGroupWebsite' => $this->indexing->ruleGroups,
             'Elasticsearch' => $this->search,
             'IndexNameResolver' => new Stub(getIndexNameForAlias: fn ($store, $type) => "{$type}_$store"),
             'Full' => new Stub(rebuildStoreIndex: fn ($store, $ids) => yield from array_fill_keys($ids, 'red blue')),

@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Fake;
 
 use Magento\Catalog\Model\ProductCategoryList;
+use Magento\CatalogRule\Model\Indexer\IndexBuilder;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch;
 
 /** The indexers and their views. The price index is in a dimension table. */
@@ -33,12 +34,19 @@ final class Indexing
     /** @var array<string, int> by view, the version that its state object holds */
     private array $loadedVersions = [];
     public readonly ProductCategoryList $categories;
+    public readonly Stub $ruleGroups;
+    public readonly IndexBuilder $rules;
 
     public function __construct(private Storage $storage, private Cache $cache, private Elasticsearch $search)
     {
         // A subclass, like the interceptor of a class that has plugins.
         $this->categories = new class () extends ProductCategoryList {
         };
+        $this->ruleGroups = new Stub(execute: function () use ($storage): void {
+            $storage->fault('rule-groups');
+            Storage::trace('refill rule groups');
+        });
+        $this->rules = new IndexBuilder($this->ruleGroups);
     }
 
     /** @return array<string, array<string, mixed>> */
@@ -180,8 +188,18 @@ final class Indexing
         if ($view === 'catalogrule_product' && $this->categories->of($entity) !== '') {
             Storage::trace("rules of {$this->categories->of($entity)}");
         }
+        if ($view === 'catalogrule_product') {
+            $this->rules->reindexById();
+        }
+        if ($view === 'catalogrule_rule') {
+            $this->cache->register(['cat_p']);
+            return;
+        }
         if ($view === self::SEARCH) {
             $this->search->write($entity);
+        }
+        if ($view === self::SEARCH && Storage::setting('search-has-no-tags') !== '') {
+            return;
         }
         if ($view !== 'cataloginventory_stock') {
             $this->cache->register([$view === 'grid_view' ? "grid_$entity" : "cat_p_$entity"]);

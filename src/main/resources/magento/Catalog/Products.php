@@ -37,10 +37,8 @@ final class Products
             self::INVENTORY => $this->select('SELECT DISTINCT entity_id FROM {catalog_product_entity}'
                 . ' JOIN {inventory_source_item} USING (sku) WHERE source_item_id IN (?)', $entities),
             self::CATEGORY_TREE => $this->below($entities),
-            // Up to 2.4.7, Magento applies all rules again if one has changed.
-            self::RULE_DEFINITIONS => $entities
-                ? $this->database->ids('SELECT DISTINCT product_id FROM {catalogrule_product}')
-                : [],
+            // RulePrices finds these products, and queues them as a trigger would.
+            self::RULE_DEFINITIONS => [],
             default => $entities,
         };
     }
@@ -82,6 +80,25 @@ final class Products
     public function composite(array $products): array
     {
         return $this->select(self::WHERE . ' entity_id IN (?) AND ' . self::IS_COMPOSITE, $products);
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> those that have a parent
+     */
+    public function linked(array $products): array
+    {
+        return $this->select('SELECT child_id FROM {catalog_product_relation} WHERE child_id IN (?)', $products);
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int>
+     */
+    public function createdSince(array $products, int $time): array
+    {
+        $earliest = $time - self::CLOCK_MARGIN;
+        return $this->select(self::WHERE . " entity_id IN (?) AND UNIX_TIMESTAMP(created_at) >= $earliest", $products);
     }
 
     /**
@@ -158,10 +175,12 @@ final class Products
     }
 
     /**
+     * Runs a query for any number of ids.
+     *
      * @param list<int> $ids
      * @return list<int> without duplicates
      */
-    private function select(string $sql, array $ids): array
+    public function select(string $sql, array $ids): array
     {
         $found = [];
         for ($start = 0; $start < count($ids); $start += self::BATCH) {

@@ -8,7 +8,6 @@ use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Catalog\Model\Indexer\Product\Price\DimensionCollectionFactory;
 use Magento\Catalog\Model\Indexer\Product\Price\TableMaintainer;
-use Magento\Framework\App\Config\ScopeConfigInterface;
 
 /**
  * Compares the stock indexes with the price index. Magento leaves a product out of a website's prices while it is sold
@@ -32,8 +31,7 @@ final class Salability
      */
     public function mispriced(array $products): array
     {
-        $settings = $this->shop->objects->get(ScopeConfigInterface::class);
-        $showsSoldOut = (bool) $settings->getValue('cataloginventory/options/show_out_of_stock');
+        $showsSoldOut = $this->shop->showsSoldOut();
         $mispriced = [];
         for ($start = 0; $start < count($products); $start += self::BATCH) {
             $family = (new Products($this->database))->withParents(array_slice($products, $start, self::BATCH));

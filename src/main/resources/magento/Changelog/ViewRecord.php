@@ -23,6 +23,9 @@ final class ViewRecord
     /** The error of a postponed view whose retries have kept failing. */
     public ?string $lastingError = null;
 
+    /** For SoldOutProducts: when the stock index was last rebuilt. Version 0.5 drops this field, as it should. */
+    public ?string $soldOutSince = null;
+
     /** @var array<string, mixed> */
     private array $stored;
 
@@ -31,7 +34,7 @@ final class ViewRecord
     {
         $this->processed = $version;
         $this->stored = $database->flag("view_$view");
-        foreach (array_intersect_key($this->stored, $this->fields()) as $field => $value) {
+        foreach (array_intersect_key($this->stored, $this->fields() + ['soldOutSince' => null]) as $field => $value) {
             $this->$field = $value;
         }
         $this->save();
@@ -55,6 +58,6 @@ final class ViewRecord
             'stamp' => $this->stamp,
             'postponedSince' => $this->postponedSince,
             'lastingError' => $this->lastingError,
-        ];
+        ] + ($this->soldOutSince === null ? [] : ['soldOutSince' => $this->soldOutSince]);
     }
 }

@@ -12,6 +12,10 @@ use Magento\Indexer\Model\Indexer\DeferredCacheContext;
 /** Collects the cache tags that indexers register, and purges them through Magento. */
 final class CachePurger
 {
+    /** Every cached page that shows a product has this tag, as well as that of the product. */
+    public const ALL_PRODUCTS = 'cat_p';
+    public const ONE_PRODUCT = '/^cat_p_\d+$/';
+
     private CacheContext $context;
     private DeferredCacheContext $deferred;
     private DeferredCacheCleaner $cleaner;
@@ -45,6 +49,9 @@ final class CachePurger
     public function purge(array $tags = []): void
     {
         $tags = array_values(array_unique([...$this->take(), ...$tags]));
+        if (in_array(self::ALL_PRODUCTS, $tags, true)) {
+            $tags = array_values(preg_grep(self::ONE_PRODUCT, $tags, PREG_GREP_INVERT));
+        }
         if ($tags) {
             $this->cleaner->start();
             $this->context->registerTags($tags);

@@ -29,7 +29,8 @@ final class PredictedTags
         }
         $changed = $queue->log->entities($from, limit: self::MAX_CHANGES + 1);
         if (count($changed) > self::MAX_CHANGES) {
-            return ['cat_p', 'cat_c'];
+            $categories = $this->database->ids('SELECT entity_id FROM {catalog_category_entity}');
+            return [CachePurger::ALL_PRODUCTS, ...array_map(fn (int $id): string => "cat_c_$id", $categories)];
         }
         $finder = new Products($this->database);
         $products = $finder->withParents($finder->of($queue->id, $changed));

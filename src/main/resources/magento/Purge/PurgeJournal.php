@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Purge;
 
+use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\WalkerTables;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -25,17 +26,24 @@ final class PurgeJournal
     private ?StartedUpdate $interrupted;
     /** @var list<string> */
     private array $tags;
-    /** @var list<string> tags that were purged after the most recent index write */
+    /** @var list<string> tags that this run has purged, and whose pages no view has affected since */
     private array $fresh = [];
-    /** @var list<string> tags that were registered after this run's most recent purge */
+    /** @var list<string> tags of this run that no early purge has included yet */
     private array $unpurged = [];
     private int $categoriesPurgedAt;
     private int $purgedAt;
+    private CachePurger $purger;
+    private Products $products;
     private WalkerTables $walkerTables;
 
-    /** @param bool $scheduled whether this run purges category tags even if that was done within the last minute */
-    public function __construct(private Shop $shop, private CachePurger $purger, private bool $scheduled)
+    /**
+     * @param array<string, ViewQueue> $queues in the order of their updates
+     * @param bool $scheduled whether this run purges category tags even if that was done within the last minute
+     */
+    public function __construct(private Shop $shop, private array $queues, private bool $scheduled)
     {
+        $this->purger = new CachePurger($shop);
+        $this->products = new Products($shop->database);
         $previous = PurgeRecord::load($shop->database);
         $this->interrupted = $previous->update;
         $this->tags = $previous->tags;
@@ -44,12 +52,8 @@ final class PurgeJournal
         $this->walkerTables = new WalkerTables($shop);
     }
 
-    /**
-     * Takes over from an interrupted run. Its view repeats the update, and thereby registers its tags again.
-     *
-     * @param array<string, ViewQueue> $queues
-     */
-    public function recover(array $queues, ViewDependencies $dependencies): void
+    /** Takes over from an interrupted run. Its view repeats the update, and thereby registers its tags again. */
+    public function recover(ViewDependencies $dependencies): void
     {
         if ($this->interrupted === null) {
             return;
@@ -57,15 +61,16 @@ final class PurgeJournal
         [$view, $version] = [$this->interrupted->view, $this->interrupted->version];
         echo "$view: resuming an interrupted update\n";
         $predicted = [];
-        if (isset($queues[$view]) && $queues[$view]->log->exists()) {
+        $queue = $this->queues[$view] ?? null;
+        if ($queue?->log->exists()) {
             // The update may have included changes that arrived after its tags were predicted.
-            $predicted = (new PredictedTags($this->shop->database))->of($queues[$view], $version);
-            $queues[$view]->repeatAfter($version);
-            $dependencies->interrupted($queues[$view], $version);
+            $predicted = (new PredictedTags($this->shop->database))->of($queue, $version);
+            $queue->repeatAfter($version);
+            $dependencies->interrupted($queue, $version);
         }
         $this->walkerTables->dropExcept($view, $this->interrupted->tables);
         $this->shop->resetView($view);
-        $this->commit([...$this->tags, ...$predicted]);
+        $this->abort([...$this->tags, ...$predicted]);
         // The same view may kill this run too, before it reaches close().
         $this->purgeEarly(withCategories: $this->categoriesAreDue());
     }
@@ -73,8 +78,8 @@ final class PurgeJournal
     /** @param list<string> $predicted tags to purge if the update is interrupted */
     public function begin(string $view, int $version, array $predicted): void
     {
-        if ($this->shop->now() - $this->purgedAt > self::SHORT_RUN) {
-            $this->purgeEarly();
+        if ($this->shop->now() - $this->purgedAt > self::SHORT_RUN && $this->unpurged) {
+            $this->purgeEarly(held: $this->tagsAwaiting($view));
         }
         $update = new StartedUpdate($view, $version, $this->walkerTables->of($view));
         $this->save([...$this->tags, ...$predicted], $update);
@@ -82,24 +87,41 @@ final class PurgeJournal
     }
 
     /**
-     * Records the tags of the update that has just ended.
+     * Records the tags of the update that has just ended. A page that was rendered after an early purge may show data
+     * from this view's old index, so the products that it has written are purged again.
      *
-     * @param list<string> $additional purged along with the tags that Magento registered
+     * @param list<int> $entities the ids that the view has indexed
      */
-    public function commit(array $additional): void
+    public function commit(string $view, array $entities): void
     {
-        $registered = [...$this->purger->take(), ...$additional];
-        $this->fresh = [];
-        $this->unpurged = [...$this->unpurged, ...$registered];
-        $this->tags = array_values(array_unique([...$this->tags, ...$registered]));
-        $this->save($this->tags);
+        $written = $this->fresh ? $this->productTags($view, $entities) : [];
+        $purgedAll = in_array(CachePurger::ALL_PRODUCTS, $this->fresh, true);
+        // What the other tags stand for is unknown, so close() repeats them.
+        $this->fresh = $entities ? preg_grep('/^cat_p(_\d+)?$/', $this->fresh) : $this->fresh;
+        $this->add([...$this->purger->take(), ...($purgedAll ? $written : array_intersect($written, $this->fresh))]);
     }
 
-    /** Purges what should not wait for the slow work that follows. */
-    public function purgeEarly(bool $withCategories = false): void
+    /**
+     * Records the tags of an update that has failed, and may have written any of its products.
+     *
+     * @param list<string> $predicted purged along with the tags that Magento registered
+     */
+    public function abort(array $predicted): void
+    {
+        $this->fresh = [];
+        $this->add([...$this->purger->take(), ...$predicted]);
+    }
+
+    /**
+     * Purges what should not wait for the slow work that follows.
+     *
+     * @param list<string> $held tags that wait nevertheless
+     */
+    public function purgeEarly(bool $withCategories = false, array $held = []): void
     {
         $tags = $withCategories ? $this->unpurged : preg_grep(self::CATEGORY_TAG, $this->unpurged, PREG_GREP_INVERT);
-        $this->unpurged = [];
+        $this->unpurged = array_intersect($tags, $held);
+        $tags = array_diff($tags, $held);
         $this->purgedAt = $this->shop->now();
         try {
             $this->purger->purge($tags);
@@ -110,7 +132,6 @@ final class PurgeJournal
         }
     }
 
-    /** Also repeats early purges: a page rendered between two views may show data from the later view's old index. */
     public function close(): void
     {
         $categories = preg_grep(self::CATEGORY_TAG, $this->tags);
@@ -123,6 +144,39 @@ final class PurgeJournal
         if ($held !== $this->tags) {
             $this->save($held);
         }
+    }
+
+    /** @param list<string> $tags */
+    private function add(array $tags): void
+    {
+        $this->fresh = array_diff($this->fresh, $tags);
+        $this->unpurged = [...$this->unpurged, ...$tags];
+        $this->tags = array_values(array_unique([...$this->tags, ...$tags]));
+        $this->save($this->tags);
+    }
+
+    /** @return list<string> the tags of the products that this view or a later one is going to write */
+    private function tagsAwaiting(string $view): array
+    {
+        $tags = [];
+        foreach (array_slice($this->queues, (int) array_search($view, array_keys($this->queues), true)) as $queue) {
+            if ($queue->log->exists()) {
+                $tags += array_flip($this->productTags($queue->id, $queue->unprocessed()));
+            }
+        }
+        return $tags ? [CachePurger::ALL_PRODUCTS, ...array_keys($tags)] : [];
+    }
+
+    /**
+     * The ids of a view that we do not know count as products.
+     *
+     * @param list<int> $entities
+     * @return list<string>
+     */
+    private function productTags(string $view, array $entities): array
+    {
+        $products = $this->products->withParents($this->products->of($view, $entities));
+        return array_map(fn (int $id): string => "cat_p_$id", $products);
     }
 
     private function categoriesAreDue(): bool

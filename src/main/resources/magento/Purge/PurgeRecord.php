@@ -33,7 +33,7 @@ final class PurgeRecord
     public function save(Database $database): void
     {
         $tags = count($this->tags) > self::MAX_TAGS
-            ? array_values(array_unique(preg_replace('/^(cat_[pc])_\d+$/', '$1', $this->tags)))
+            ? array_values(array_unique(preg_replace(CachePurger::ONE_PRODUCT, CachePurger::ALL_PRODUCTS, $this->tags)))
             : $this->tags;
         $stored = ['tags' => $tags, 'categoriesPurgedAt' => $this->categoriesPurgedAt];
         $database->setFlag(self::FLAG, $stored + (array) $this->update);

@@ -4,7 +4,9 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Rebuild;
 
+use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Purge\CachePurger;
+use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -63,7 +65,9 @@ final class InvalidIndexes
         RebuildCheckpoint::record($this->shop, [$id]);
         $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
         $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
+        $rulePrices = $this->rememberRulePrices($id);
         $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
+        $rulePrices?->queueDifferences();
         $this->shop->database->setFlag($unpurged, []);
 
         $indexer = $this->shop->indexer($id);
@@ -73,6 +77,19 @@ final class InvalidIndexes
         } else {
             echo "$id: still {$indexer->getStatus()}; Magento skipped it, or it was invalidated during the build\n";
         }
+    }
+
+    /** Usually prices and search are invalid too, and their rebuilds follow. */
+    private function rememberRulePrices(string $id): ?RulePrices
+    {
+        if (!in_array(Products::RULE_DEFINITIONS, $this->shop->sharingIndex($id), true)) {
+            return null;
+        }
+        $prices = RulePrices::ofRebuild($this->shop);
+        if (!$prices->areReadersInvalid()) {
+            $prices->remember();
+        }
+        return $prices;
     }
 
     /**

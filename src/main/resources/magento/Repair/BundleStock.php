@@ -23,7 +23,9 @@ final class BundleStock
 
     public function __construct(private Shop $shop, private ViewDependencies $dependencies)
     {
-        $this->repairs = new RepeatedRepair($shop->database, 'bundle_children', $this->correct(...));
+        $this->repairs = new RepeatedRepair($shop, 'bundle_children', $this->correct(...), [
+            Products::INVENTORY, ViewDependencies::PRICE, ViewDependencies::SEARCH,
+        ]);
     }
 
     /** @param list<int> $products whose stock may have been saved */

@@ -10,7 +10,7 @@ use IndexerCoordinator\Cron\Shop\Database;
 
 /**
  * Finds the products of imports that have ended. An import writes links, stock and options after the attributes, into
- * tables that most views have no trigger on.
+ * tables that most views have no trigger on. That matters for new products, and for rows with such columns.
  *
  * Magento stores a checked file in bunches of rows, marks them as processed at the end of the import, and deletes them
  * when it checks the next file. A killed import looks like a running one, so unfinished bunches are examined too.
@@ -37,14 +37,18 @@ final class Imports
     ];
 
     private Products $products;
+    private ImportColumns $columns;
+    private ImportedProducts $found;
 
     public function __construct(private Database $database, private int $now)
     {
         $this->products = new Products($database);
+        $this->columns = new ImportColumns($database);
+        $this->found = new ImportedProducts();
     }
 
-    /** @param callable(list<int>): void $queue receives the products before they count as handled */
-    public function find(callable $queue): void
+    /** @param callable(ImportedProducts): void $repair receives the products before they count as handled */
+    public function find(callable $repair): void
     {
         $counter = $this->counter();
         if ($counter === null) {
@@ -56,7 +60,7 @@ final class Imports
             . " WHERE id > $seen OR id IN (?)";
         $rows = $this->database->rows($sql, array_keys($last->open ?? []));
         $ids = array_map('intval', array_column($rows, 'id'));
-        $found = [$last === null ? [] : $this->ofDeletedBunches($last, $counter, $ids)];
+        $this->found->unlogged = $last === null ? [] : $this->ofDeletedBunches($last, $counter, $ids);
         $open = [];
         foreach ($rows as ['id' => $id, 'entity' => $entity, 'is_processed' => $isProcessed, 'time' => $time]) {
             // Imports of advanced prices and stock sources write only to tables that have triggers.
@@ -65,13 +69,13 @@ final class Imports
             }
             $open[$id] = $last->open[$id] ?? new OpenBunch((int) ($isProcessed ? $last->time ?? $time : $time));
             if (!$isProcessed) {
-                $found[] = $this->examine((int) $id, $open[$id]);
-            } elseif ($skus = $this->skus((int) $id)) { // If it has just been deleted, it stays open for the next run.
-                $found[] = $this->products->withSkus($skus);
+                $this->examine((int) $id, $open[$id]);
+            } elseif ($data = $this->rowsOf((int) $id)) { // If it was just deleted, it stays open for the next run.
+                $this->classify($data, $this->products->withSkus(self::skus($data)), $open[$id]);
                 unset($open[$id]);
             }
         }
-        $queue(Ids::distinct(array_merge(...$found)));
+        $repair($this->found);
         (new ImportRecord($counter, max([$seen, ...$ids]), $open, $this->now))->save($this->database);
     }
 
@@ -106,15 +110,33 @@ final class Imports
         return $starts ? $this->products->savedSince(min($starts)) : [];
     }
 
-    /** @return list<int> the products of an unfinished bunch, if its import has advanced */
-    private function examine(int $id, OpenBunch $bunch): array
+    /**
+     * @param list<array<string, mixed>> $rows
+     * @param list<int> $products those of the rows that the import has reached
+     */
+    private function classify(array $rows, array $products, OpenBunch $bunch): void
+    {
+        $having = function (callable $test) use ($rows, $products): array {
+            $skus = self::skus(array_filter($rows, $test));
+            return $skus ? Ids::common($products, $this->products->withSkus($skus)) : [];
+        };
+        array_push($this->found->all, ...$products);
+        array_push($this->found->unlogged, ...$this->products->createdSince($products, $bunch->checked));
+        array_push($this->found->unlogged, ...$having($this->columns->writesUnlogged(...)));
+        array_push($this->found->filters, ...$having($this->columns->writesFilters(...)));
+        array_push($this->found->stockSettings, ...$having($this->columns->writesStockSettings(...)));
+    }
+
+    /** Classifies the products of an unfinished bunch, if its import has advanced. */
+    private function examine(int $id, OpenBunch $bunch): void
     {
         if (!$bunch->takeExamination($this->now)) {
-            return [];
+            return;
         }
-        $products = $this->products->withSkus($this->skus($id), savedSince: $bunch->checked);
+        $rows = $this->rowsOf($id);
+        $products = $this->products->withSkus(self::skus($rows), savedSince: $bunch->checked);
         if (!$products) {
-            return [];
+            return;
         }
         $linkIds = $this->products->linkIds($products);
         $written = [$products];
@@ -123,13 +145,29 @@ final class Imports
             $written[] = $this->database->rows(sprintf("SELECT $sql IN (?)", '{' . $in . '}'), $ids);
         }
         [$before, $bunch->digest] = [$bunch->digest, md5(serialize($written))];
-        return $bunch->digest === $before ? [] : $products;
+        if ($bunch->digest !== $before) {
+            $this->classify($rows, $products, $bunch);
+        }
     }
 
-    /** @return list<string> */
-    private function skus(int $bunch): array
+    /** @return list<array<string, mixed>> each with a SKU */
+    private function rowsOf(int $bunch): array
     {
-        $rows = json_decode($this->database->value('SELECT data FROM {' . self::TABLE . '} WHERE id = ?', [$bunch]));
-        return array_map('strval', array_column((array) $rows, 'sku'));
+        $data = $this->database->value('SELECT data FROM {' . self::TABLE . '} WHERE id = ?', [$bunch]);
+        $rows = array_values((array) json_decode($data, true));
+        foreach (array_keys($rows) as $index) {
+            // A row without a SKU continues the previous product.
+            $rows[$index]['sku'] ??= $rows[$index - 1]['sku'] ?? '';
+        }
+        return $rows;
+    }
+
+    /**
+     * @param array<array<string, mixed>> $rows
+     * @return list<string>
+     */
+    private static function skus(array $rows): array
+    {
+        return array_map('strval', array_column($rows, 'sku'));
     }
 }

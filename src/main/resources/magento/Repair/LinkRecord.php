@@ -12,10 +12,14 @@ final class LinkRecord
     private const FLAG = 'links_state';
 
     public bool $due;
-    /** Null before the first comparison. */
+    /** The links of the parents that were saved before this time are known. Null before the first comparison. */
     public ?int $time;
-    /** The highest product id at that time. */
+    /** The highest product id at the last comparison. */
     public ?int $newest;
+    /** The highest ids of links at the last comparison. */
+    public string $lastLinks;
+    /** Whether the comparison before it saw the same ids. A link with a lower id may commit late. */
+    public bool $confirmed;
 
     public function __construct(private Database $database)
     {
@@ -23,10 +27,12 @@ final class LinkRecord
         $this->due = $stored['due'] ?? true;
         $this->time = $stored['time'] ?? null;
         $this->newest = $stored['newest'] ?? null;
+        $this->lastLinks = $stored['lastLinks'] ?? '';
+        $this->confirmed = $stored['confirmed'] ?? true;
     }
 
     public function save(): void
     {
-        $this->database->setFlag(self::FLAG, ['due' => $this->due, 'time' => $this->time, 'newest' => $this->newest]);
+        $this->database->setFlag(self::FLAG, array_diff_key(get_object_vars($this), ['database' => true]));
     }
 }

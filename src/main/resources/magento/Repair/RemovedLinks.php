@@ -16,6 +16,12 @@ final class RemovedLinks
     private const CHECKSUMS = 'links';
     /** Products whose ids are this far apart share a checksum, which keeps the record below 2 MB. */
     private const BUCKETS = 100000;
+    /** By table, a query for the highest id of a link to a child. */
+    private const LAST_LINKS = [
+        'catalog_product_super_link' => 'MAX(link_id) FROM %s',
+        'catalog_product_bundle_selection' => 'MAX(selection_id) FROM %s',
+        'catalog_product_link' => 'MAX(link_id) FROM %s WHERE link_type_id = 3',
+    ];
 
     public function __construct(private Database $database)
     {
@@ -29,13 +35,41 @@ final class RemovedLinks
         $record->save();
     }
 
-    /** @param callable(list<int>): void $queue receives the products before they count as handled */
-    public function find(int $now, callable $queue): void
+    /**
+     * Also compares the links after some were added, so that a later deletion concerns only their families.
+     *
+     * @param callable(list<int>): void $queue receives the products before they count as handled
+     * @param callable(): bool $isDeletionPending whether suspect() is yet to be called for a deleted product
+     */
+    public function find(int $now, callable $queue, callable $isDeletionPending): void
     {
         $record = new LinkRecord($this->database);
-        if (!$record->due) {
-            return;
+        $lastLinks = $this->lastLinks();
+        if ($record->due || !$record->confirmed || $lastLinks !== $record->lastLinks) {
+            $record->newest = $this->compare($record, $queue);
         }
+        $record->due = false;
+        $record->confirmed = $lastLinks === $record->lastLinks;
+        $record->lastLinks = $lastLinks;
+        $record->time = $isDeletionPending() ? $record->time ?? $now : $now;
+        $record->save();
+    }
+
+    private function lastLinks(): string
+    {
+        $ids = [];
+        foreach (array_filter(self::LAST_LINKS, $this->database->hasTable(...), ARRAY_FILTER_USE_KEY) as $in => $sql) {
+            $ids[] = $this->database->value(sprintf("SELECT $sql", '{' . $in . '}'), []);
+        }
+        return implode(',', $ids);
+    }
+
+    /**
+     * @param callable(list<int>): void $queue
+     * @return int the highest product id
+     */
+    private function compare(LinkRecord $record, callable $queue): int
+    {
         $products = new Products($this->database);
         $links = $products->links();
         $newest = $this->database->ids('SELECT MAX(entity_id) FROM {catalog_product_entity}')[0];
@@ -52,14 +86,11 @@ final class RemovedLinks
             $old = $this->database->flag(self::CHECKSUMS);
             $changed = array_keys(array_diff_assoc($old, array_column($buckets, 'of_known', 'bucket')));
             // A link that was added and removed between two comparisons shows only in the parent's time of saving.
-            $queue($this->database->ids(
-                'SELECT entity_id FROM {catalog_product_entity} WHERE entity_id % ' . self::BUCKETS . ' IN (?)'
-                    . ' OR ' . Products::IS_COMPOSITE . ' AND ' . Products::isSaved($record->time),
-                $changed
-            ));
+            $saved = $record->due ? Products::IS_COMPOSITE . ' AND ' . Products::isSaved($record->time) : 'FALSE';
+            $sql = 'SELECT entity_id FROM {catalog_product_entity} WHERE entity_id % ' . self::BUCKETS . ' IN (?)';
+            $queue($this->database->ids("$sql OR $saved", $changed));
         }
         $this->database->setFlag(self::CHECKSUMS, array_map('intval', array_column($buckets, 'checksum', 'bucket')));
-        [$record->due, $record->time, $record->newest] = [false, $now, $newest];
-        $record->save();
+        return $newest;
     }
 }

@@ -24,7 +24,9 @@ final class SavedStock
     public function __construct(private Shop $shop, private ViewDependencies $dependencies)
     {
         $this->database = $shop->database;
-        $this->repairs = new RepeatedRepair($shop->database, 'restocked', $this->repair(...));
+        $this->repairs = new RepeatedRepair($shop, 'restocked', $this->repair(...), [
+            ViewDependencies::STOCK, Products::RULE_DEFINITIONS, ViewDependencies::PRICE, ViewDependencies::SEARCH,
+        ]);
     }
 
     /** @param list<int> $products whose stock was saved */

@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\View\ViewDependencies;
 use Throwable;
@@ -28,7 +29,8 @@ final class UnloggedChanges
         $now = $this->shop->now();
         $searches = [
             'imports' => fn () => (new Imports($this->shop->database, $now))->find($this->imported(...)),
-            'product links' => fn () => $this->links->find($now, $this->relinked(...)),
+            'product links' => fn () => $this->links
+                ->find($now, $this->relinked(...), $this->dependencies->isDeletionPending(...)),
             'saved stock' => fn () => (new SavedStock($this->shop, $this->dependencies))->checkAgain(),
             'bundle stock' => fn () => (new BundleStock($this->shop, $this->dependencies))->checkAgain(),
             'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
@@ -45,21 +47,37 @@ final class UnloggedChanges
         return $succeeded;
     }
 
-    /** @param list<int> $products */
-    private function imported(array $products): void
+    private function imported(ImportedProducts $products): void
     {
-        if ($this->products->children($products) || $this->products->composite($products)) {
+        $unlogged = Ids::distinct($products->unlogged);
+        if ($this->products->children($unlogged) || $this->products->composite($unlogged)) {
             $this->links->suspect(); // The import may have replaced or removed children.
         }
-        $this->relinked($products);
+        $this->relinked($unlogged);
+        $this->dependencies->changed(Ids::distinct($products->filters), [ViewDependencies::ATTRIBUTES]);
+        if ($products->stockSettings && (new Salability($this->shop))->ownStocks()) {
+            $this->dependencies->changed($this->withChildren($products->stockSettings), [Products::INVENTORY]);
+        }
+        if ($others = Ids::without(Ids::distinct($products->all), $unlogged)) {
+            (new ImportedStock($this->shop, $this->dependencies))->check($others);
+        }
     }
 
     /** @param list<int> $products */
     private function relinked(array $products): void
     {
-        // Children get the rules of their parent, and its stock is indexed only through their source items.
-        $family = Ids::distinct([...$products, ...$this->products->children($products)]);
-        $this->dependencies->changed($family, ViewDependencies::PRODUCT_VIEWS);
+        $this->dependencies->changed($this->withChildren($products), ViewDependencies::PRODUCT_VIEWS);
+    }
+
+    /**
+     * Children get the rules of their parent, and its stock is indexed only through their source items.
+     *
+     * @param list<int> $products
+     * @return list<int>
+     */
+    private function withChildren(array $products): array
+    {
+        return Ids::distinct([...$products, ...$this->products->children($products)]);
     }
 
     /** @param list<int> $products */

@@ -13,6 +13,9 @@ use RuntimeException;
 /** Magento's database. In a statement, {name} is a table name without its prefix. */
 final class Database
 {
+    /** The most ids that a record may hold. Its column has 16 MB, and MySQL may cut a longer value silently. */
+    public const MAX_STORED_IDS = 500000;
+
     private const FLAG_PREFIX = 'indexer_coordinator_';
 
     private ResourceConnection $resource;

@@ -8,6 +8,7 @@ use Magento\Cron\Model\ConfigInterface as CronConfig;
 use Magento\Cron\Model\Schedule;
 use Magento\Framework\App\AreaList;
 use Magento\Framework\App\Bootstrap;
+use Magento\Framework\App\Config\ScopeConfigInterface;
 use Magento\Framework\App\DeploymentConfig;
 use Magento\Framework\App\ErrorHandler;
 use Magento\Framework\App\State;
@@ -106,6 +107,31 @@ final class Shop
         if ($indexer->isValid()) {
             $indexer->getState()->setStatus('invalid')->save();
         }
+    }
+
+    /**
+     * Invalidates indexers in place of a repair that is too large. A rebuild in progress may have missed the damage.
+     *
+     * @param list<string> $ids
+     */
+    public function requireRebuild(array $ids, string $reason): void
+    {
+        foreach (array_intersect($ids, array_keys($this->indexers())) as $id) {
+            $indexer = $this->indexer($id);
+            if ($indexer->getStatus() === 'suspended') {
+                echo "$id: needs a full reindex once it is resumed, because $reason\n";
+            } elseif (!$indexer->isInvalid()) {
+                echo "$id: invalidated, because $reason\n";
+                $indexer->getState()->setStatus('invalid')->save();
+            }
+        }
+    }
+
+    /** Whether the storefront lists sold-out products, which then keep their prices. */
+    public function showsSoldOut(): bool
+    {
+        return (bool) $this->objects->get(ScopeConfigInterface::class)
+            ->getValue('cataloginventory/options/show_out_of_stock');
     }
 
     /** Removes the "working" status that our own interrupted update has left on a view. */

@@ -10,8 +10,11 @@ use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Repair\BundleStock;
+use IndexerCoordinator\Cron\Repair\CategoryMoves;
 use IndexerCoordinator\Cron\Repair\RemovedLinks;
+use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Repair\SavedStock;
+use IndexerCoordinator\Cron\Repair\SoldOutProducts;
 use IndexerCoordinator\Cron\Search\SearchDocuments;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
@@ -24,7 +27,9 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
  */
 final class ViewDependencies
 {
+    public const STOCK = 'cataloginventory_stock';
     public const RULES = 'catalogrule_product';
+    public const ATTRIBUTES = 'catalog_product_attribute';
     public const PRICE = 'catalog_product_price';
     public const SEARCH = 'catalogsearch_fulltext';
     /** The views that read the links, stock or options of a product. */
@@ -32,17 +37,14 @@ final class ViewDependencies
         ...self::STOCKS, self::CATEGORIES, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH,
     ];
 
-    private const STOCKS = ['cataloginventory_stock', Products::INVENTORY];
+    private const STOCKS = [self::STOCK, Products::INVENTORY];
     private const CATEGORIES = 'catalog_product_category';
-    private const ATTRIBUTES = 'catalog_product_attribute';
-    /** By source, the dependents that miss some of its changes: those of tier prices, websites, anchors and rules. */
+    /** By source, the dependents that miss some of its changes: those of tier prices, websites and anchors. */
     private const UNSUBSCRIBED = [
         self::PRICE => [self::SEARCH],
         self::CATEGORIES => [self::RULES, self::ATTRIBUTES],
-        Products::CATEGORY_TREE => [self::SEARCH],
-        Products::RULE_DEFINITIONS => [self::PRICE],
+        Products::CATEGORY_TREE => [self::RULES, self::SEARCH],
     ];
-    private const FORMER_PRODUCTS = 'former_rule_products';
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
 
@@ -55,11 +57,13 @@ final class ViewDependencies
     ];
 
     private Products $products;
+    private CategoryMoves $moves;
 
     /** @param array<string, ViewQueue> $queues */
     public function __construct(private Shop $shop, private array $queues)
     {
         $this->products = new Products($shop->database);
+        $this->moves = new CategoryMoves($shop->database);
         $dependencies = $shop->objects->get(DependencyInfoProviderInterface::class);
         $indexers = $shop->indexers();
         foreach ($indexers as $id => $indexer) {
@@ -94,27 +98,37 @@ final class ViewDependencies
     public function indexed(ViewQueue $queue, array $entities, array $except = []): void
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
-        $former = $this->formerProducts($queue);
-        $products = Ids::distinct([...$former, ...$this->products->of($queue->id, $entities)]);
-        if ($queue->id === Products::INVENTORY) {
-            (new SavedStock($this->shop, $this))->check($products);
-        }
-        // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
-        if (in_array($queue->id, [...self::STOCKS, self::SEARCH], true)) {
-            (new BundleStock($this->shop, $this))->check($products);
-        }
+        $products = $this->products->of($queue->id, $entities);
+        $this->repairAfter($queue->id, $products);
         $stale = $this->staleAfter($queue->id, $products);
+        $changed = $queue->id === Products::CATEGORY_TREE ? $this->moves->moved($products) : $products;
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
-                $this->requeue($dependent, $products, $this->missesChanges($id, $queue->id) ? $products : $stale);
+                $this->requeue($dependent, $products, [...$stale, ...$this->missed($id, $queue->id, $changed)]);
             }
         }
-        if ($former) {
-            $this->shop->database->setFlag(self::FORMER_PRODUCTS, []);
+    }
+
+    /** @param list<int> $products those that the view has just indexed */
+    private function repairAfter(string $view, array $products): void
+    {
+        if ($view === Products::RULE_DEFINITIONS) {
+            RulePrices::ofView($this->shop)->queueDifferences();
+        }
+        if ($view === self::STOCK) {
+            $reprice = fn (array $flipped) => $this->changed($flipped, [self::PRICE]);
+            (new SoldOutProducts($this->shop))->findChanges($this->queues[$view]->record, $products, $reprice);
+        }
+        if ($view === Products::INVENTORY) {
+            (new SavedStock($this->shop, $this))->check($products);
+        }
+        // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
+        if (in_array($view, [...self::STOCKS, self::SEARCH], true)) {
+            (new BundleStock($this->shop, $this))->check($products);
         }
         // A deletion fires only the triggers of the product table, which the price view has.
-        if ($queue->id === self::PRICE && $deleted = $this->products->deleted($products)) {
+        if ($view === self::PRICE && $deleted = $this->products->deleted($products)) {
             (new RemovedLinks($this->shop->database))->suspect();
             // The attribute view follows that of categories, unless that one is updated on save.
             $this->changed($deleted, [isset($this->queues[self::CATEGORIES]) ? self::CATEGORIES : self::ATTRIBUTES]);
@@ -136,14 +150,33 @@ final class ViewDependencies
         }
     }
 
-    private function missesChanges(string $dependent, string $source): bool
+    /** Whether a product was deleted that the price view, which reports deletions, has not processed. */
+    public function isDeletionPending(): bool
     {
-        if ([$dependent, $source] === [self::RULES, Products::CATEGORY_TREE]) {
-            // Without such a rule, the pages of a whole branch would be purged for nothing.
-            $sql = "SELECT rule_id FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%category_ids%'";
-            return (bool) $this->shop->database->ids($sql);
+        $price = $this->queues[self::PRICE] ?? null;
+        return $price?->log->exists() && $this->products->deleted($price->unprocessed());
+    }
+
+    /**
+     * @param list<int> $products those that have changed in the source
+     * @return list<int> those of them for which the dependent may have no trigger
+     */
+    private function missed(string $dependent, string $source, array $products): array
+    {
+        if (!$products || !in_array($dependent, self::UNSUBSCRIBED[$source] ?? [], true)) {
+            return [];
         }
-        return in_array($dependent, self::UNSUBSCRIBED[$source] ?? [], true);
+        $categoryRules = "SELECT 1 FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%category_ids%'";
+        return match ([$dependent, $source]) {
+            // Without such a rule, the pages of a whole branch would be purged for nothing.
+            [self::RULES, Products::CATEGORY_TREE] => $this->shop->database->ids($categoryRules) ? $products : [],
+            // The attribute index reads the websites of children only.
+            [self::ATTRIBUTES, self::CATEGORIES] => [
+                ...$this->products->linked($products),
+                ...$this->products->deleted($products),
+            ],
+            default => $products,
+        };
     }
 
     /**
@@ -159,40 +192,47 @@ final class ViewDependencies
         ];
     }
 
-    /**
-     * Up to Magento 2.4.7, the view of rules replaces their tables, which fires no trigger. The products that a rule
-     * will no longer match can be found only before that, so they are stored until an update or rebuild succeeds.
-     */
+    /** If another process has already indexed the late rows, the update that follows finds no difference. */
+    public function beforeRecovery(ViewQueue $queue, int $version): void
+    {
+        if ($queue->id === Products::CATEGORY_TREE) {
+            $this->requeueAll($queue, $queue->unprocessed($version));
+        } elseif ($queue->id === Products::RULE_DEFINITIONS && $queue->unprocessed($version)) {
+            RulePrices::ofView($this->shop)->distrustIfReplaced($queue->record->stamp);
+        }
+    }
+
+    /** Remembers what is compared after the update. */
     public function beforeUpdate(ViewQueue $queue, int $from): void
     {
         if ($queue->id === Products::RULE_DEFINITIONS) {
-            $stored = $this->formerProducts($queue);
-            if ($new = Ids::without($this->products->of($queue->id, $queue->log->entities($from)), $stored)) {
-                $this->shop->database->setFlag(self::FORMER_PRODUCTS, ['ids' => [...$stored, ...$new]]);
-            }
+            RulePrices::ofView($this->shop)->remember();
+        } elseif ($queue->id === Products::CATEGORY_TREE) {
+            $this->moves->remember($this->products->of($queue->id, $queue->log->entities($from)));
         }
-    }
-
-    /** @return list<int> */
-    private function formerProducts(ViewQueue $queue): array
-    {
-        $isRules = $queue->id === Products::RULE_DEFINITIONS;
-        return $isRules ? $this->shop->database->flag(self::FORMER_PRODUCTS)['ids'] ?? [] : [];
     }
 
     /**
-     * The inventory view updates prices and search itself, but only for products whose salability it changes. Repeating
-     * an update that has failed halfway changes nothing, so its products are queued for those views.
+     * Repeating an update that has failed halfway finds fewer differences, so all of its products are queued. This
+     * includes the inventory view, which updates prices and search only for products whose salability it changes.
      */
     public function interrupted(ViewQueue $queue, int $from): void
     {
-        if ($queue->id !== Products::INVENTORY) {
-            return;
+        if (in_array($queue->id, [Products::INVENTORY, Products::CATEGORY_TREE], true)) {
+            $this->requeueAll($queue, $queue->log->entities($from));
         }
-        $products = $this->products->of($queue->id, $queue->log->entities($from));
-        foreach (array_intersect_key($this->queues, array_flip([self::PRICE, self::SEARCH])) as $dependent) {
-            if ($dependent->log->exists()) {
-                $dependent->requeue(Ids::without($products, $dependent->unprocessed()));
+    }
+
+    /** @param list<int> $entities */
+    private function requeueAll(ViewQueue $queue, array $entities): void
+    {
+        $products = $this->products->of($queue->id, $entities);
+        foreach ($this->queues as $id => $dependent) {
+            $stale = $queue->id === Products::INVENTORY && in_array($id, [self::PRICE, self::SEARCH], true)
+                ? $products
+                : $this->missed($id, $queue->id, $products);
+            if ($stale && $dependent->log->exists()) {
+                $dependent->requeue(Ids::without($stale, $dependent->unprocessed()));
             }
         }
     }

@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\View;
 
+use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Purge\PredictedTags;
@@ -55,6 +56,10 @@ final class ViewUpdater
         if ($this->isRebuilding($queue) || $this->limits->deferToFullReindex($queue, $from)) {
             return;
         }
+        if ($queue->id === Products::RULE_DEFINITIONS && $this->rulesMustWait($queue)) {
+            return;
+        }
+        $this->dependencies->beforeRecovery($queue, $from);
         $late = $queue->recoverLateRows($from);
         if ($late > 0) {
             printf("%s: %s recovered\n", $queue->id, self::count($late, 'late change'));
@@ -73,12 +78,26 @@ final class ViewUpdater
         }
     }
 
+    /** An update of the rule view is itself a full rebuild, and saving a rule has usually requested one already. */
+    private function rulesMustWait(ViewQueue $queue): bool
+    {
+        $waits = $this->shop->indexer($queue->id)->isInvalid();
+        if ($waits) {
+            $pending = self::count(count($queue->unprocessed()), 'change');
+            echo "$queue->id: $pending pending, left to a full reindex\n";
+        }
+        return $waits;
+    }
+
     /** Returns whether Magento has indexed the changes. */
     private function indexPending(ViewQueue $queue, int $from): bool
     {
         $started = microtime(true);
         // Other views can write to the search index too.
         SearchWrites::check($this->shop);
+        if ($queue->id === ViewDependencies::RULES) {
+            RuleGroupRefill::install($this->shop);
+        }
         $this->dependencies->beforeUpdate($queue, $from);
         $predicted = (new PredictedTags($this->shop->database))->of($queue, $from);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from);
@@ -89,23 +108,26 @@ final class ViewUpdater
             // Only rows that are committed before Magento reads the changelog are certain to be indexed.
             $rows = $queue->log->versions($from);
             $to = $this->runJob($queue, $from);
+            $indexed = $to > $from ? $walk->indexed($to) : [];
+            if ($to > $from) {
+                // Part of the journaled update, because it compares with what was remembered in memory.
+                $this->dependencies->indexed($queue, $indexed);
+            }
         } catch (Throwable $error) {
             // Magento's own reset is lost if it ran inside a transaction that the view left open.
             $this->shop->resetView($queue->id);
             $this->dependencies->interrupted($queue, $from);
-            $this->journal->commit($predicted);
+            $this->journal->abort($predicted);
             throw $error;
         } finally {
             ChangelogWalk::$current = null;
         }
-        $this->journal->commit([]);
+        $this->journal->commit($queue->id, $indexed);
         if ($to <= $from) {
             $pending = self::count(count($queue->log->entities($from)), 'change');
             echo "$queue->id: skipped by Magento (suspended or locked), $pending pending\n";
             return false;
         }
-        $indexed = $walk->indexed($to);
-        $this->dependencies->indexed($queue, $indexed);
         $queue->record->requeued = 0;
         $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
         // Printed before the rows are acknowledged, so that a kill cannot leave an update unreported.

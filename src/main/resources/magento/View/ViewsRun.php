@@ -7,8 +7,8 @@ namespace IndexerCoordinator\Cron\View;
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
 use IndexerCoordinator\Cron\Changelog\CompleteBatches;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
-use IndexerCoordinator\Cron\Purge\CachePurger;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
+use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -46,14 +46,14 @@ final class ViewsRun
             SelectedViews::install($shop)
         ));
         $this->queues = $this->dependencies->inOrder();
-        $this->journal = new PurgeJournal($shop, new CachePurger($shop), $scheduled);
+        $this->journal = new PurgeJournal($shop, $this->queues, $scheduled);
         $this->updater = new ViewUpdater($shop, $this->queues, $this->dependencies, $this->journal, $limits);
     }
 
     /** Returns whether the run succeeded. */
     public function run(): bool
     {
-        $this->journal->recover($this->queues, $this->dependencies);
+        $this->journal->recover($this->dependencies);
         $queued = !$this->scheduled || (new UnloggedChanges($this->shop, $this->dependencies))->queue();
         $postponed = $this->postponed();
         $this->updateWithRetries(array_diff_key($this->queues, $postponed));
@@ -64,13 +64,28 @@ final class ViewsRun
         }
         $this->journal->close();
         $this->updater->callJobAtLeastOnce();
-        if ($this->scheduled) {
-            // Called for its plugins only. With a view, it would delete late rows along with the processed ones.
-            SelectedViews::select([]);
-            $this->shop->runJob(Shop::CLEAN_CHANGELOGS, time());
-            (new RejectedProducts($this->shop))->review();
+        $cleaned = !$this->scheduled || $this->cleanUp();
+        return !$this->reportOverdue() && $queued && $cleaned;
+    }
+
+    /** The work that only scheduled runs do after the views. Returns whether it succeeded. */
+    private function cleanUp(): bool
+    {
+        // Called for its plugins only. With a view, it would delete late rows along with the processed ones.
+        SelectedViews::select([]);
+        $this->shop->runJob(Shop::CLEAN_CHANGELOGS, time());
+        (new RejectedProducts($this->shop))->review();
+        (new LeftoverRuleTables($this->shop))->drop();
+        try {
+            $this->waits->limit(null, fn () => RuleGroupRefill::performIfDue($this->shop));
+        } catch (Throwable $error) {
+            // The refill stays due, and a lock conflict passes by itself.
+            if (!$this->waits->isTimeout($error) && !$this->waits->isDeadlock($error)) {
+                $this->shop->report('rule groups', $error);
+                return false;
+            }
         }
-        return !$this->reportOverdue() && $queued;
+        return true;
     }
 
     /** @return array<string, ViewQueue> */

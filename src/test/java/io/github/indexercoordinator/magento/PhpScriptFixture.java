@@ -118,6 +118,10 @@ abstract class PhpScriptFixture {
                 WHERE id <= %d ORDER BY id DESC""".formatted(view, count));
     }
 
+    void sql(String statements) throws Exception {
+        shop.database().tell(statements);
+    }
+
     void sellOut(int product) throws Exception {
         shop.database()
                 .tell("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);

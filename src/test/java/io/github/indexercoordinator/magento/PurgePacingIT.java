@@ -33,14 +33,46 @@ final class PurgePacingIT extends PhpScriptFixture {
     }
 
     @Test
-    void longRunPurgesProductsBetweenViewsAndAgainAtTheEnd() throws Exception {
+    void longRunPurgesAProductBetweenViewsAndOnlyOnce() throws Exception {
         sellOut(1);
         shop.change(GRID, 2);
         shop.set("fault-" + PRICE, "slow");
         watchRun();
         assertThat(shop.trace())
-                .containsSubsequence("purge cat_p_1", "index grid_view 2", "purge cat_p_1", CATEGORY)
-                .containsOnlyOnce(CATEGORY);
+                .containsSubsequence("purge cat_p_1", "index grid_view 2", CATEGORY)
+                .containsOnlyOnce("purge cat_p_1", CATEGORY);
+    }
+
+    /** Magento's search view purges only categories. */
+    private void addSlowPricesAndSearch() throws Exception {
+        shop.addStorefront();
+        shop.set("search-has-no-tags", "on");
+        shop.set("fault-" + PRICE, "slow");
+    }
+
+    @Test
+    void productIsNotPurgedBeforeALaterViewHasWrittenIt() throws Exception {
+        addSlowPricesAndSearch();
+        shop.change(PRICE, 7);
+        watchRun();
+        assertThat(shop.trace())
+                .containsSubsequence("index " + SEARCH + " 7", "purge cat_p_7")
+                .containsOnlyOnce("purge cat_p_7");
+    }
+
+    @Test
+    void earlyPurgeIsRepeatedForTheProductsThatALaterViewWrites() throws Exception {
+        addSlowPricesAndSearch();
+        shop.change("catalogrule_product", 7);
+        shop.change("catalogrule_product", 8);
+        shop.change(PRICE, 9);
+        shop.change(GRID, 2);
+        Process php = holdAt(GRID, PhpScript.UPDATE_VIEWS, "--views-only");
+        shop.change(SEARCH, 7);
+        release(php);
+        assertThat(shop.trace())
+                .containsSubsequence("purge cat_p_7", "index " + SEARCH + " 7", "purge cat_p_7")
+                .containsOnlyOnce("purge cat_p_8");
     }
 
     @Test

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class StorefrontIT extends PhpScriptFixture {
     private static final String BLOCKED = "429 cluster_block_exception";
-    private static final String REPLACE_RULES = "UPDATE m2_catalogrule_product SET product_id = 6 WHERE product_id = 2";
 
     @BeforeEach
     void addStorefront() throws Exception {
@@ -65,50 +64,6 @@ final class StorefrontIT extends PhpScriptFixture {
         assertThat(shop.trace())
                 .filteredOn(line -> line.startsWith("rules of"))
                 .containsExactly("rules of shoes", "rules of sale");
-    }
-
-    @Test
-    void ruleUpdateReachesThePricesOfAllProductsThatHadOrHaveARule() throws Exception {
-        changeRule();
-        Process php = holdAt(RULE, PhpScript.UPDATE_VIEWS, "--views-only");
-
-        shop.database().tell(REPLACE_RULES);
-        release(php);
-
-        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 2, 3, 6);
-        assertThat(indexed(SEARCH)).containsExactlyInAnyOrder(1, 2, 3, 6);
-    }
-
-    @Test
-    void formerProductsOfARuleAreRepricedAfterAKilledUpdate() throws Exception {
-        changeRule();
-        shop.set("fault-" + RULE, "kill");
-        run(KILLED, PhpScript.UPDATE_VIEWS, "--views-only");
-
-        shop.database().tell(REPLACE_RULES);
-        scheduledRun();
-        scheduledRun();
-
-        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 2, 3, 6);
-    }
-
-    @Test
-    void ruleChangeThatMagentoSkipsRepricesNothing() throws Exception {
-        changeRule();
-        shop.setStatus(RULE, "suspended");
-
-        assertThat(scheduledRun()).contains(RULE + ": skipped by Magento");
-
-        assertThat(indexed(PRICE)).isEmpty();
-    }
-
-    private void changeRule() throws Exception {
-        shop.database().tell("""
-                CREATE TABLE m2_catalogrule_product (rule_id INT, product_id INT);
-                INSERT INTO m2_catalogrule_product VALUES (4, 1), (4, 2), (5, 3);
-                CREATE TABLE IF NOT EXISTS m2_catalogrule_rule_cl LIKE m2_catalog_product_price_cl;
-                UPDATE m2_mview_state SET mode = 'enabled' WHERE view_id = 'catalogrule_rule'""");
-        shop.change(RULE, 4);
     }
 
     @Test

@@ -3,7 +3,9 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,180 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(pricedAt(25 * hour)).as("not due").isEmpty();
         sql("DELETE FROM m2_importexport_importdata");
         assertThat(pricedAt(25 * hour + 60)).containsExactly(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                                          | false
+            ,"qty": "5", "is_in_stock": "1", "price": "3"               | false
+            ,"max_cart_qty": "9", "use_config_max_sale_qty": "0"        | false
+            ,"categories": "Default/Shoes", "product_type": "simple"    | false
+            ,"related_skus": null, "configurable_variations": null      | false
+            ,"related_skus": "sku-2"                                    | true
+            ,"bundle_values": "name=a"                                  | true
+            ,"has_options": "1"                                         | true
+            ,"column_of_an_extension": null                             | true
+            }, "9": {"sku": null, "associated_skus": "sku-2"            | true
+            """)
+    void importIsRepeatedOnlyForColumnsThatFireNoTrigger(String columns, boolean repeated) throws Exception {
+        addStockAndPrices();
+        check(1, columns);
+        endImport();
+
+        assertThat(pricedAt(60)).isEqualTo(repeated ? List.of(1) : List.of());
+        assertThat(shop.trace().stream().anyMatch(line -> line.matches("(index|purge) .*")))
+                .isEqualTo(repeated);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1   | ,"material": "wool"                                 | index catalog_product_attribute 1
+            1   | ,"allow_backorders": "1", "backorders": "1"         | index inventory 501
+            1   | ,"use_config_manage_stock": "0"                     | index inventory 501
+            100 | ,"is_in_stock": "0", "product_type": "configurable" | index inventory 501
+            """)
+    void columnThatOnlyOneViewMissesIsRepeatedThere(int product, String columns, String indexed) throws Exception {
+        addStockAndPrices();
+        check(product, columns);
+        endImport();
+
+        assertThat(pricedAt(60)).isEmpty();
+        assertThat(shop.trace()).contains(indexed);
+    }
+
+    @Test
+    void newProductIsRepeatedWhateverItsColumns() throws Exception {
+        check(7, "");
+        sql("UPDATE m2_catalog_product_entity SET created_at = FROM_UNIXTIME(%d) WHERE entity_id = 7".formatted(START));
+        endImport();
+        pricedAt(60);
+
+        assertThat(indexed(STOCK)).containsExactly(7);
+    }
+
+    @Test
+    void stockThatAnImportHasOverwrittenInTheIndexIsIndexedAgain() throws Exception {
+        addStockAndPrices();
+        check(1, "");
+        sql("UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 1");
+        endImport();
+        pricedAt(60);
+
+        assertThat(indexed(STOCK)).containsExactly(1);
+    }
+
+    @Test
+    void parentThatAnUnchangedImportMarksAsInStockIsCorrected() throws Exception {
+        addStockAndPrices();
+        check(1, "");
+        sql("""
+                UPDATE m2_cataloginventory_stock_item SET is_in_stock = 0;
+                UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 1""");
+        endImport();
+
+        assertThat(pricedAt(60)).containsExactly(100);
+        assertThat(parentIsInStock()).isFalse();
+    }
+
+    @Test
+    void restockReachesPricesAndSearchIfSoldOutProductsAreShown() throws Exception {
+        Files.createDirectories(shop.root().resolve("var/cataloginventory/options"));
+        shop.set("cataloginventory/options/show_out_of_stock", "1");
+        sellOut(7);
+        assertThat(pricedAt(60)).containsExactly(7);
+        shop.change(STOCK, 8);
+        assertThat(pricedAt(120)).as("only the quantity has changed").isEmpty();
+
+        sql("UPDATE m2_cataloginventory_stock_status SET source_status = 1");
+        shop.change(STOCK, 7);
+        assertThat(pricedAt(180)).containsExactly(7);
+        assertThat(indexed(SEARCH)).containsExactly(7);
+
+        sql("UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 8");
+        sql("UPDATE m2_indexer_state SET updated = '2030-01-01' WHERE indexer_id = 'cataloginventory_stock'");
+        shop.change(STOCK, 8);
+        assertThat(pricedAt(240)).as("a rebuild had sold it out").containsExactly(8);
+    }
+
+    @Test
+    void tooManyRestockedChildrenInvalidateTheIndexes() throws Exception {
+        addConfigurableProduct();
+        sql("""
+                SET SESSION group_concat_max_len = 10000000;
+                INSERT INTO m2_flag SELECT 'indexer_coordinator_restocked', CONCAT('{"ids":[', GROUP_CONCAT(seq), ']}')
+                  FROM seq_2_to_500001""");
+        shop.change("inventory", 501);
+
+        assertThat(watchRun()).contains(STOCK + ": invalidated", RULE + ": invalidated", SEARCH + ": invalidated");
+        assertThat(shop.database().ask("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%restocked'"))
+                .isEmpty();
+    }
+
+    @Test
+    void deletionRepeatsNoFamilyThatWasSavedLongBefore() throws Exception {
+        sql("UPDATE m2_catalog_product_entity SET type_id = 'configurable' WHERE entity_id = 100");
+        save(100, 30);
+        pricedAt(60);
+        deleteProduct(7);
+
+        assertThat(pricedAt(120)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void parentOfAChildThatWasLinkedAndThenDeletedIsFound(boolean runsBetween) throws Exception {
+        addConfigurableProduct();
+        sql("UPDATE m2_catalog_product_entity SET type_id = 'configurable' WHERE entity_id = 100");
+        pricedAt(60);
+        pricedAt(120);
+        save(100, 130);
+        sql("""
+                INSERT INTO m2_catalog_product_relation VALUES (100, 7);
+                INSERT INTO m2_catalog_product_super_link VALUES (7, 100, 2)""");
+        if (runsBetween) {
+            pricedAt(180);
+            pricedAt(240);
+        }
+        sql("""
+                DELETE FROM m2_catalog_product_relation WHERE child_id = 7;
+                DELETE FROM m2_catalog_product_super_link WHERE product_id = 7;
+                DELETE FROM m2_catalog_product_entity WHERE entity_id = 7""");
+        shop.change(PRICE, 7);
+
+        assertThat(Stream.concat(pricedAt(300).stream(), pricedAt(360).stream()))
+                .contains(100);
+    }
+
+    private void deleteProduct(int product) throws Exception {
+        sql("DELETE FROM m2_catalog_product_entity WHERE entity_id = " + product);
+        shop.change(PRICE, product);
+        watchRun();
+        watchRun();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void categoryEditRepeatsOnlyTheProductsThatItHasMoved(boolean killed) throws Exception {
+        String tree = "catalog_category_product";
+        sql("""
+                CREATE TABLE m2_catalog_category_entity SELECT 4 AS entity_id, '1/2/4' AS path;
+                INSERT INTO m2_catalog_category_product VALUES (4, 7), (4, 8);
+                CREATE TABLE m2_catalog_category_product_index_store1
+                  SELECT *, 0 AS position, 1 AS is_parent FROM m2_catalog_category_product;
+                CREATE TABLE m2_catalog_category_product_index_store2 LIKE m2_catalog_category_product_index_store1;
+                CREATE TABLE m2_catalogrule SELECT 1 AS is_active, 'category_ids' AS conditions_serialized""");
+        shop.change(tree, 4);
+        Process php = holdAt(tree, PhpScript.UPDATE_VIEWS, "--views-only");
+        sql("INSERT INTO m2_catalog_category_product_index_store1 VALUES (9, 7, 0, 0)");
+        if (killed) {
+            php.destroyForcibly().waitFor();
+            watchRun();
+        } else {
+            release(php);
+        }
+
+        assertThat(indexed(RULES)).isEqualTo(killed ? List.of(7, 8) : List.of(7));
+        assertThat(indexed(SEARCH)).isEqualTo(indexed(RULES));
     }
 
     @Test
@@ -202,8 +378,6 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_product_entity_datetime (entity_id INT, attribute_id INT, value DATETIME);
                 INSERT INTO m2_catalog_product_entity_datetime VALUES
                   (2, 1, '2030-01-01'), (3, 1, '2030-01-02'), (4, 2, '2030-01-01'), (5, 2, '2030-01-02');
-                CREATE TABLE m2_catalogrule_product_price
-                  (product_id INT, rule_date DATE, rule_price INT, website_id INT, customer_group_id INT);
                 INSERT INTO m2_catalogrule_product_price (product_id, rule_date, rule_price) VALUES (6, '2030-01-01', 5),
                   (7, '2030-01-01', 5), (7, '2030-01-02', 4), (8, '2030-01-01', 5), (8, '2030-01-02', 5)""");
         assertThat(pricedAt(60)).containsExactlyInAnyOrder(3, 4, 6, 7);
@@ -232,6 +406,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     void changeOfWebsitesReachesTheAttributeIndexOnce() throws Exception {
         shop.change(CATEGORIES, 1);
         shop.change(CATEGORIES, 2);
+        shop.change(CATEGORIES, 3); // It has no parent.
         shop.change(ATTRIBUTES, 2);
         watchRun();
         assertThat(indexed(ATTRIBUTES)).containsExactlyInAnyOrder(1, 2);
@@ -254,8 +429,8 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.set("walker", walker);
         shop.set("module", "Magento_InventoryBundleProductIndexer");
         sql("""
-                CREATE TABLE m2_catalog_product_bundle_selection (parent_product_id INT, product_id INT);
-                INSERT INTO m2_catalog_product_bundle_selection VALUES (100, 1), (100, 2);
+                CREATE TABLE m2_catalog_product_bundle_selection (parent_product_id INT, product_id INT, selection_id INT);
+                INSERT INTO m2_catalog_product_bundle_selection VALUES (100, 1, NULL), (100, 2, NULL);
                 INSERT INTO m2_catalog_product_relation VALUES (100, 2);
                 ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5""");
 
@@ -279,7 +454,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         addSecondVersionOfTheParent();
         sql("""
                 DELETE FROM m2_catalog_product_super_link;
-                INSERT INTO m2_catalog_product_super_link VALUES (1, 9100), (2, 19100);
+                INSERT INTO m2_catalog_product_super_link VALUES (1, 9100, 1), (2, 19100, 2);
                 ALTER TABLE m2_catalog_product_entity_int ADD row_id INT;
                 UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 1""");
 
@@ -317,7 +492,8 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.set("walker", "");
         shop.set("module", "Magento_InventoryBundleProductIndexer");
         sql("""
-                CREATE TABLE m2_catalog_product_bundle_selection SELECT 100 AS parent_product_id, 1 AS product_id;
+                CREATE TABLE m2_catalog_product_bundle_selection
+                  SELECT 100 AS parent_product_id, 1 AS product_id, 1 AS selection_id;
                 ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5;
                 INSERT INTO m2_catalogrule VALUES (1);
                 CREATE TABLE m2_catalogrule_product (rule_id INT, product_id INT, website_id INT)""");
@@ -439,10 +615,29 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 INSERT INTO m2_catalog_product_relation VALUES (9100, 1), (19100, 1)""");
     }
 
+    /** The tables that an import of stock and prices needs. All products are in stock. */
+    private void addStockAndPrices() throws Exception {
+        addConfigurableProduct();
+        sql("""
+                CREATE TABLE m2_eav_entity_type SELECT 4 AS entity_type_id, 'catalog_product' AS entity_type_code;
+                ALTER TABLE m2_eav_attribute MODIFY attribute_code TEXT,
+                  ADD entity_type_id INT DEFAULT 4, ADD backend_type TEXT, ADD frontend_input TEXT;
+                INSERT INTO m2_eav_attribute VALUES (10, 'price', 4, 'decimal', 'price'),
+                  (11, 'has_options', 4, 'static', NULL), (12, 'material', 4, 'text', 'multiselect');
+                CREATE TABLE m2_catalog_eav_attribute SELECT attribute_id, 1 AS is_filterable,
+                  0 AS is_filterable_in_search, 0 AS is_visible_in_advanced_search FROM m2_eav_attribute;
+                ALTER TABLE m2_cataloginventory_stock_status ADD qty INT DEFAULT 5;
+                ALTER TABLE m2_cataloginventory_stock_item ADD qty INT DEFAULT 5, ADD is_in_stock BOOL DEFAULT 1""");
+    }
+
+    private void endImport() throws Exception {
+        sql("UPDATE m2_importexport_importdata SET is_processed = 1");
+    }
+
     private void addConfigurableProduct() throws Exception {
         sql("""
                 ALTER TABLE m2_catalog_product_entity ADD required_options BOOL DEFAULT 0;
-                CREATE TABLE m2_catalog_product_super_link SELECT 1 AS product_id, 100 AS parent_id;
+                CREATE TABLE m2_catalog_product_super_link SELECT 1 AS product_id, 100 AS parent_id, 1 AS link_id;
                 ALTER TABLE m2_inventory_source_item
                   ADD source_code TEXT DEFAULT ('default'), ADD status BOOL DEFAULT 0, ADD quantity INT DEFAULT 0;
                 CREATE TABLE m2_cataloginventory_stock_item
@@ -463,10 +658,15 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     /** Stores a file as Magento does before it imports it. */
     private void check(int product) throws Exception {
+        check(product, ", \"custom_options\": null");
+    }
+
+    /** @param columns JSON fields that follow the SKU */
+    private void check(int product, String columns) throws Exception {
         sql("""
                 INSERT INTO m2_importexport_importdata VALUES
-                  (NULL, 'catalog_product', '{"3": {"sku": "sku-%d"}, "4": {"sku": "it''s {new}?"}}', 0, FROM_UNIXTIME(%d))
-                """.formatted(product, START));
+                  (NULL, 'catalog_product', '{"3": {"sku": "sku-%d"%s}, "4": {"sku": "it''s {new}?"}}', 0, FROM_UNIXTIME(%d))
+                """.formatted(product, columns, START));
     }
 
     private void save(int product) throws Exception {
@@ -478,9 +678,5 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("DROP TRIGGER m2_trg_catalog_product_entity_after_update");
         sql("UPDATE m2_catalog_product_entity SET updated_at = FROM_UNIXTIME(%d) WHERE entity_id = %d"
                 .formatted(START + seconds, product));
-    }
-
-    private void sql(String statements) throws Exception {
-        shop.database().tell(statements);
     }
 }

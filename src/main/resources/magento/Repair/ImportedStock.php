@@ -1,0 +1,38 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Repair;
+
+use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\View\ViewDependencies;
+use Magento\Framework\App\Config\ScopeConfigInterface;
+
+/**
+ * Checks the products whose stock an import has saved, which it does for every row. If nothing has changed, no trigger
+ * fires. Yet the import writes to the stock index itself, and can overwrite what the stock view has just indexed.
+ */
+final class ImportedStock
+{
+    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
+    {
+    }
+
+    /** @param list<int> $products */
+    public function check(array $products): void
+    {
+        $managed = (int) $this->shop->objects->get(ScopeConfigInterface::class)
+            ->getValue('cataloginventory/item_options/manage_stock');
+        $status = "IF(IF(use_config_manage_stock, $managed, manage_stock), is_in_stock, 1)";
+        $sql = 'SELECT product_id FROM {cataloginventory_stock_status} indexed'
+            . ' JOIN {cataloginventory_stock_item} item USING (product_id)'
+            . ' JOIN {catalog_product_entity} ON entity_id = product_id'
+            . ' WHERE product_id IN (?) AND NOT ' . Products::IS_COMPOSITE
+            . " AND (indexed.stock_status <> $status OR indexed.qty <> GREATEST(item.qty, 0))";
+        $suspects = (new Products($this->shop->database))->select($sql, $products);
+        $this->dependencies->changed($suspects, [ViewDependencies::STOCK]);
+        (new SavedStock($this->shop, $this->dependencies))->check($products);
+        (new BundleStock($this->shop, $this->dependencies))->check($products);
+    }
+}
