@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the views that have unprocessed changes, with one statement that reads one index entry per changelog. */
+/** Finds the views that have unprocessed changes, with one statement that reads two index entries per changelog. */
 final class Changelogs {
     private static final Duration VIEW_LIST_LIFETIME = Duration.ofSeconds(30);
 
@@ -24,7 +24,10 @@ final class Changelogs {
         this.clock = clock;
     }
 
-    /** The current version of each view that is behind its changelog, and neither busy nor suspended. */
+    /**
+     * The current version of each view that has unprocessed rows, and is neither busy nor suspended. Processed rows below
+     * a view's version are deleted, so a row there was committed late.
+     */
     Future<Map<String, Long>> pending(ShopDatabase database) {
         return refresh(database)
                 .compose(ready -> statement.isEmpty()
@@ -64,17 +67,19 @@ final class Changelogs {
         if (views.isEmpty()) {
             return "";
         }
-        StringBuilder heads = new StringBuilder();
+        StringBuilder rows = new StringBuilder();
         StringBuilder indexers = new StringBuilder();
         for (String view : views) {
-            heads.append(
-                    " WHEN '%s' THEN (SELECT MAX(version_id) FROM %s)".formatted(view, database.table(view + "_cl")));
+            rows.append("""
+                     WHEN '%1$s' THEN (SELECT MAX(version_id) FROM %2$s) > COALESCE(v.version_id, 0)
+                       OR (SELECT MIN(version_id) FROM %2$s) < v.version_id
+                    """.formatted(view, database.table(view + "_cl")));
             indexers.append(" WHEN '%s' THEN '%s'".formatted(view, database.indexerOf(view)));
         }
         return """
                 SELECT view_id, COALESCE(v.version_id, 0) FROM %s v
-                WHERE v.mode = 'enabled' AND v.status = 'idle' AND COALESCE(v.version_id, 0) < CASE view_id%s END
+                WHERE v.mode = 'enabled' AND v.status = 'idle' AND CASE view_id%s END
                   AND NOT EXISTS (SELECT 1 FROM %s i WHERE i.status = 'suspended' AND indexer_id = CASE view_id%s END)
-                """.formatted(database.table("mview_state"), heads, database.table("indexer_state"), indexers);
+                """.formatted(database.table("mview_state"), rows, database.table("indexer_state"), indexers);
     }
 }

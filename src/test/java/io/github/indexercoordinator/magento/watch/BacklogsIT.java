@@ -131,6 +131,17 @@ final class BacklogsIT {
     }
 
     @Test
+    void watchSeesALateCommit() throws Exception {
+        ShopDatabase database = new ShopDatabase(reads::query, reads::change, "m2_");
+        Changelogs changelogs = new Changelogs(InstantSource.system());
+        shop.tell("INSERT INTO @PREFIX@catalog_product_price_cl (version_id, entity_id) VALUES (9, 1)");
+        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 9");
+        assertThat(answer(changelogs.pending(database))).isEmpty();
+        shop.tell("INSERT INTO @PREFIX@catalog_product_price_cl (version_id, entity_id) VALUES (8, 2)");
+        assertThat(answer(changelogs.pending(database))).isEqualTo(Map.of(PRICE, 9L));
+    }
+
+    @Test
     void moreThanIsCountedIsAFault() throws Exception {
         shop.tell(
                 "INSERT INTO @PREFIX@catalog_product_price_cl (entity_id) SELECT 7 FROM @PREFIX@catalog_product_entity a"
