@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.lock.RunInfo.Failures;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duration markGrace) {
 
     private static final Duration INVALID_GRACE = Duration.ofMinutes(10);
+    private static final int FAILED_REBUILDS = 3;
     /** MySQL's errors for a denied statement and for a missing table. */
     private static final Set<String> SETUP_ERRORS = Set.of("1142", "1146");
 
@@ -75,19 +77,39 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
             if (mark.blocksUpdates()) {
                 found.add(unlessExplained(stuck(id, ViewBacklog.Fault.WORKING_ALONE), mark, now.minus(markGrace)));
             }
-            if (indexer.invalid()) {
-                Problem invalid = Problem.warning(
-                        ProblemKind.INDEX_INVALID,
-                        id,
-                        id + " requires a full reindex, and none is running.",
-                        "Check whether its job is paused, disabled or failing, then run: indexer-coordinator trigger "
-                                + id);
-                found.add(unlessExplained(invalid, indexer, now.minus(INVALID_GRACE)));
+            if (indexer.invalid() || indexer.working()) {
+                found.add(invalidIndex(id, indexer, now.minus(INVALID_GRACE)));
             }
         }
         return Future.all(found)
                 .map(all ->
                         found.stream().flatMap(each -> each.result().stream()).toList());
+    }
+
+    /** Each attempt of a failing rebuild marks the indexer anew, so the job's failures tell how long it has been invalid. */
+    private Future<List<Problem>> invalidIndex(String id, IndexerState state, Instant toleratedAfter) {
+        Future<Failures> failures = jobs.configuration().indexers().containsKey(id)
+                ? jobs.locks().apply(id).map(lock -> lock.ledger().last().info().failures())
+                : Future.succeededFuture(Failures.NONE);
+        return failures.compose(series -> {
+            Instant since = Instant.ofEpochMilli(series.sinceMillis());
+            if (series.times() >= FAILED_REBUILDS && !since.isAfter(toleratedAfter)) {
+                return Future.succeededFuture(
+                        List.of(invalid(id, "its rebuild keeps failing").withSince(since)));
+            }
+            return state.invalid()
+                    ? unlessExplained(invalid(id, "none is running"), state, toleratedAfter)
+                    : Future.succeededFuture(List.of());
+        });
+    }
+
+    private static Problem invalid(String indexer, String reason) {
+        return Problem.warning(
+                ProblemKind.INDEX_INVALID,
+                indexer,
+                indexer + " requires a full reindex, and " + reason + ".",
+                "Check whether its job is paused, disabled or failing, then run: indexer-coordinator trigger "
+                        + indexer);
     }
 
     static Problem stuck(String indexer, ViewBacklog.Fault fault) {
