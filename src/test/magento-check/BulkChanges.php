@@ -18,10 +18,14 @@ final class BulkChanges
     private const KINDS = [
         'link', 'unlink', 'options', 'price', 'stock', 'sources', 'tiers', 'replace', 'delete', 'killed',
         'mass', 'save', 'remove', 'dated', 'listed', 'unlisted',
+        'soldout', 'restock', 'unmanaged', 'backorders', 'parents', 'unchanged', 'attributes', 'websites',
     ];
     /** Exactly 24 hours apart. */
     private const TODAY = 'Pacific/Honolulu';
     private const TOMORROW = 'Pacific/Kiritimati';
+
+    /** The kinds whose children start sold out in the default source. */
+    private const SOLD_OUT = ['restock', 'unmanaged', 'backorders', 'unchanged'];
 
     private Families $families;
 
@@ -54,6 +58,10 @@ final class BulkChanges
         }
         $this->import($products);
         $this->import($items, 'stock_sources');
+        $soldOut = fn (string $kind): array => self::each($kind, self::members(['1', '2'], self::stock(0)));
+        $this->import(array_merge(...array_map($soldOut, self::SOLD_OUT)));
+        $none = fn (string $family): array => $this->families->sourceItems($family, 0);
+        $this->import([...self::each('unmanaged', $none), ...self::each('backorders', $none)], 'stock_sources');
         $this->import(self::each('dated', fn (string $family): array => [
             ['sku' => "$family-1", 'special_price' => 5, 'special_price_to_date' => self::date(self::TODAY)],
             ['sku' => "$family-2", 'special_price' => 9, 'special_price_from_date' => self::date(self::TOMORROW)],
@@ -85,7 +93,8 @@ final class BulkChanges
     {
         $import = fn (string $kind, callable $rows, string ...$mode): Closure
             => fn () => $this->import(self::each($kind, $rows), ...$mode);
-        $child = fn (array $columns): Closure => fn (string $family): array => [['sku' => "$family-1"] + $columns];
+        $child = fn (array $columns): Closure => self::members(['1'], $columns);
+        $site = explode(',', $this->products('probe')[0]['product_websites'])[0];
         return [
             $import('new', $this->products(...)),
             $import('link', fn (string $family) => $this->families->links($family, 0, 1, 2)),
@@ -93,9 +102,20 @@ final class BulkChanges
             $import('unlisted', $child([]), 'catalog_product', 'delete'),
             $import('unlink', fn (string $family) => $this->families->links($family, mt_rand(1, 2))),
             $import('price', $child(['price' => mt_rand(1, 90)])),
-            $import('stock', $child(['qty' => 0, 'is_in_stock' => 0])),
+            $import('stock', $child(self::stock(0))),
+            $import('soldout', self::members(['1', '2'], self::stock(0))),
+            $import('restock', $child(self::stock(5))),
+            $import('unmanaged', $child(['manage_stock' => 0, 'use_config_manage_stock' => 0])),
+            $import('backorders', $child(['allow_backorders' => 1, 'use_config_backorders' => 0, 'is_in_stock' => 1])),
+            $import('parents', self::members(Families::PARENTS, ['is_in_stock' => 0])),
+            $import('unchanged', self::members(['1', '2'], ['qty' => 0, 'is_in_stock' => 1])),
+            $import('attributes', fn (string $family): array => [
+                ['sku' => "$family-1", 'product_online' => 2],
+                ['sku' => "$family-configurable", 'categories' => $this->products('probe-sale')[3]['categories']],
+            ]),
+            $import('websites', $child(['product_websites' => $site, 'name' => 'Renamed'])),
             $import('tiers', $child([
-                'tier_price_website' => explode(',', $this->products('probe')[0]['product_websites'])[0],
+                'tier_price_website' => $site,
                 'tier_price_customer_group' => 'ALL GROUPS',
                 'tier_price_qty' => 1,
                 'tier_price' => mt_rand(1, 20),
@@ -109,6 +129,23 @@ final class BulkChanges
                 $this->importOptions(mt_rand(6, 20));
             },
         ];
+    }
+
+    /**
+     * @param list<string> $members
+     * @param array<string, mixed> $columns
+     * @return Closure(string): list<array<string, mixed>> the rows for those members of a family
+     */
+    private static function members(array $members, array $columns): Closure
+    {
+        return fn (string $family): array
+            => array_map(fn (string $member): array => ['sku' => "$family-$member"] + $columns, $members);
+    }
+
+    /** @return array<string, int> */
+    private static function stock(int $quantity): array
+    {
+        return ['qty' => $quantity, 'is_in_stock' => (int) ($quantity > 0)];
     }
 
     private function importOptions(int $price): void
@@ -177,13 +214,7 @@ final class BulkChanges
     /** @param list<array<string, mixed>> $rows */
     private function import(array $rows, string $entity = 'catalog_product', string $behavior = 'append'): void
     {
-        $empty = array_fill_keys(array_keys(array_merge(...$rows)), '');
-        $file = fopen(TestShop::WORK . '/rows.csv', 'w');
-        foreach ([array_keys($empty), ...array_map(fn (array $row) => array_merge($empty, $row), $rows)] as $line) {
-            fputcsv($file, $line, escape: '');
-        }
-        fclose($file);
-        $this->run('import.php', TestShop::WORK . '/rows.csv', $entity, $behavior, mt_rand(0, 1) ? 'admin' : '');
+        $this->run('import.php', TestShop::writeCsv($rows), $entity, $behavior, mt_rand(0, 1) ? 'admin' : '');
     }
 
     /** @param list<mixed> $calls each a method of CatalogCalls, followed by its arguments */

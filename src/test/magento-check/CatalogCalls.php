@@ -9,6 +9,7 @@ use Magento\Catalog\Api\ProductRepositoryInterface;
 use Magento\Catalog\Model\Category;
 use Magento\Catalog\Model\Product\Action;
 use Magento\Catalog\Model\ResourceModel\Product as ProductResource;
+use Magento\CatalogRule\Api\CatalogRuleRepositoryInterface;
 use Magento\Framework\ObjectManagerInterface;
 use Magento\Framework\Registry;
 
@@ -47,6 +48,20 @@ final class CatalogCalls
         $this->objects->get(Registry::class)->register('isSecureArea', true);
         $exists = $this->objects->get(ProductResource::class)->getIdBySku(...);
         array_map($this->products->deleteById(...), array_filter($skus, $exists));
+    }
+
+    /** The Admin's mass action works in batches of 100 products. */
+    public function reprice(int $firstId, int $count, int $price): void
+    {
+        foreach (array_chunk(range($firstId, $firstId + $count - 1), 100) as $ids) {
+            $this->objects->get(Action::class)->updateAttributes($ids, ['price' => $price], 0);
+        }
+    }
+
+    public function setDiscount(int $rule, int $percent): void
+    {
+        $rules = $this->objects->get(CatalogRuleRepositoryInterface::class);
+        $rules->save($rules->get($rule)->setDiscountAmount($percent));
     }
 
     public function move(int $category, int $parent): void

@@ -113,15 +113,7 @@ final class Families
     /** Replaces the check's catalog rule with one for this category. */
     public function discount(string $category): void
     {
-        $types = 'Magento\CatalogRule\Model\Rule\Condition';
         $condition = ['attribute' => 'category_ids', 'operator' => '()', 'value' => "{$this->categoryId($category)}"];
-        $all = ['type' => "$types\\Combine", 'aggregator' => 'all', 'value' => '1'];
-        $json = addslashes(json_encode($all + ['conditions' => [['type' => "$types\\Product"] + $condition]]));
-        $this->shop->sql("DELETE FROM {catalogrule} WHERE name = 'Probe'");
-        $this->shop->sql("INSERT INTO {catalogrule} SET name = 'Probe', is_active = 1,
-            conditions_serialized = '$json', simple_action = 'by_percent', discount_amount = 20");
-        $this->shop->sql('INSERT INTO {catalogrule_customer_group} VALUES (LAST_INSERT_ID(), 0)');
-        $this->shop->sql('INSERT INTO {catalogrule_website}
-            SELECT LAST_INSERT_ID(), website_id FROM {store_website} WHERE website_id');
+        $this->shop->replaceRule('Probe', $condition);
     }
 }

@@ -29,9 +29,9 @@ final class Process
         return implode("\n", $lines);
     }
 
-    public static function await(string $what, callable $condition): void
+    public static function await(string $what, callable $condition, int $seconds = 240): void
     {
-        for ($deadline = time() + 240; !$condition(); usleep(200000)) {
+        for ($deadline = time() + $seconds; !$condition(); usleep(200000)) {
             if (time() > $deadline) {
                 throw new RuntimeException("Timed out waiting for $what.");
             }

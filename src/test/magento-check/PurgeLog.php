@@ -25,12 +25,13 @@ final class PurgeLog
         return $purges;
     }
 
-    /** @return array{requests: int, products: int, categories: int} all requests, product tags, category requests */
+    /** @return array{requests: int, tags: int, products: int, categories: int} categories counts requests */
     public function count(float $start): array
     {
         $requests = array_column($this->requests($start), 1);
         return [
             'requests' => count($requests),
+            'tags' => array_sum(array_map('count', $requests)),
             'products' => count(preg_grep('/^cat_p_\d+$/', array_merge(...$requests))),
             'categories' => count(array_filter($requests, fn (array $tags): array => preg_grep('/^cat_c/', $tags))),
         ];

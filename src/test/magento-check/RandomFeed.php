@@ -14,6 +14,7 @@ final class RandomFeed
     private const PARTS = 4;
 
     private SearchEngine $search;
+    private RebuildComparison $comparison;
     private string $restartMysql;
     private string $seed;
     private BulkChanges $bulk;
@@ -23,6 +24,7 @@ final class RandomFeed
     public function __construct(private TestShop $shop, private Nodes $nodes)
     {
         $this->search = new SearchEngine($shop);
+        $this->comparison = new RebuildComparison($shop, $this->search);
         $this->seed = getenv('SEED') ?: '1';
         $this->bulk = new BulkChanges($shop, $this->seed, $this->php(...));
         $this->restartMysql = getenv('RESTART_MYSQL')
@@ -31,7 +33,8 @@ final class RandomFeed
 
     public function run(): bool
     {
-        $this->shop->configure(['probe/job/schedule' => '']);
+        $showSoldOut = (int) $this->seed % 2 === 0 ? '1' : '0';
+        $this->shop->configure(['probe/job/schedule' => '', TestShop::SHOW_SOLD_OUT => $showSoldOut]);
         $parts = explode(',', getenv('FEEDS') ?: 'bulk,single,cron-bulk,cron-single');
         return !array_sum(array_map(fn (string $part): ?int => match ($part) {
             'bulk' => $this->bulkUnderIndexCron(),
@@ -55,7 +58,7 @@ final class RandomFeed
         $this->bulk->apply();
         Process::await('the killed import', fn (): bool => time() >= $examined && $this->shop->isSettled());
         $this->stopWhenSettled();
-        return $this->compare('bulk', 'indexCron');
+        return $this->comparison->countWrong('bulk', 'indexCron');
     }
 
     private function underIndexCron(): int
@@ -83,7 +86,8 @@ final class RandomFeed
             $this->search->block(false);
         }
         $this->stopWhenSettled();
-        return $this->compare('single', 'indexCron, with a killed node, a MySQL restart and a blocked search index');
+        $name = 'indexCron, with a killed node, a MySQL restart and a blocked search index';
+        return $this->comparison->countWrong('single', $name);
     }
 
     private function stopWhenSettled(): void
@@ -113,7 +117,7 @@ final class RandomFeed
             $this->shop->cron();
             return $this->shop->isSettled();
         });
-        $this->compare($part, "Magento's cron");
+        $this->comparison->countWrong($part, "Magento's cron");
     }
 
     private function reset(): void
@@ -147,44 +151,5 @@ final class RandomFeed
             usleep(200000);
         }
         return $exitCode;
-    }
-
-    /** @return list<string> each with its product's SKU, and without the unused rows that the manual lists */
-    private function rows(): array
-    {
-        $skus = array_column($this->shop->sql('SELECT * FROM {catalog_product_entity}'), 'sku', 'entity_id');
-        $existing = array_flip($skus);
-        $days = $this->shop->sql('SELECT * FROM {catalog_product_index_website}');
-        $today = array_column($days, 'website_date', 'website_id');
-        $rows = [];
-        foreach ([...$this->shop->indexRows(), ...$this->search->rows()] as $line) {
-            $row = json_decode(strstr($line, ' '), true);
-            $id = $row['entity_id'] ?? $row['product_id'] ?? null;
-            $sku = $id === null ? $row['sku'] : $skus[$id] ?? "#$id";
-            $isLeftOver = !isset($existing[$sku]) && preg_match('/^\w*(_stock_|_index_price)/', $line);
-            $isOtherDay = isset($row['rule_date']) && $row['rule_date'] !== $today[$row['website_id']];
-            $isLikeNoRow = isset($row['is_salable']) && !$row['is_salable'] && !(float) $row['quantity'];
-            if (!$isLeftOver && !$isOtherDay && !$isLikeNoRow) {
-                $rows[] = "$sku\t$line";
-            }
-        }
-        return $rows;
-    }
-
-    /** Returns the number of products whose rows or documents differ from those of a clean rebuild. */
-    private function compare(string $part, string $name): int
-    {
-        $incremental = $this->rows();
-        $this->shop->rebuild();
-        $rebuilt = $this->rows();
-        $differences = [
-            ...preg_filter('/^/', 'stale: ', array_diff($incremental, $rebuilt)),
-            ...preg_filter('/^/', 'missing: ', array_diff($rebuilt, $incremental)),
-        ];
-        $wrong = count(array_unique(preg_replace('/^\w+: |\t.*/', '', $differences)));
-        $file = TestShop::WORK . "/differences-$part";
-        file_put_contents($file, implode("\n", $differences));
-        echo "$part: $name: $wrong products differ from a clean rebuild", $wrong ? "; see $file\n" : "\n";
-        return $wrong;
     }
 }

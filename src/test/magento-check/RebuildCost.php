@@ -36,15 +36,10 @@ final class RebuildCost
         // What one rebuild leaves for the views must not count against the next.
         $this->nodes->trigger('index_cron', '--wait');
         Process::await('the views', fn (): bool => $this->shop->isSettled() && $this->nodes->areIdle());
-        [$started, $before] = [microtime(true), self::cpuSeconds()];
+        [$started, $before] = [microtime(true), Usage::cpuSeconds()];
         $rebuild();
-        $cpu = self::cpuSeconds() - $before;
+        $cpu = Usage::cpuSeconds() - $before;
         printf("%s: %.1f s, %.1f s of CPU time\n", $name, microtime(true) - $started, $cpu);
         return $cpu;
-    }
-
-    private static function cpuSeconds(): float
-    {
-        return array_sum(sscanf(file('/proc/stat')[0], 'cpu %d %d %d')) / 100.0;
     }
 }

@@ -9,7 +9,7 @@ use RuntimeException;
 /** The shop's OpenSearch server, reached without authentication. */
 final class SearchEngine
 {
-    private const MAX_DOCUMENTS = 10000;
+    private const PAGE = 5000;
 
     private string $server;
     private string $indexes;
@@ -48,8 +48,7 @@ final class SearchEngine
     {
         $rows = [];
         foreach ($this->request('GET', "_cat/aliases/$this->indexes?format=json") as ['alias' => $alias]) {
-            $hits = $this->request('POST', "$alias/_search", ['size' => self::MAX_DOCUMENTS])['hits']['hits'];
-            foreach ($hits as ['_id' => $id, '_source' => $document]) {
+            foreach ($this->documents($alias) as ['_id' => $id, '_source' => $document]) {
                 foreach ($document as $field => $value) {
                     // The values of a product's children come in no particular order.
                     $values = is_string($value) ? preg_split('/\s+/', $value) : (array) $value;
@@ -59,6 +58,17 @@ final class SearchEngine
             }
         }
         return $rows;
+    }
+
+    /** @return iterable<array<string, mixed>> */
+    private function documents(string $index): iterable
+    {
+        $this->request('POST', "$index/_refresh");
+        $page = $this->request('POST', "$index/_search?scroll=1m", ['size' => self::PAGE, 'sort' => '_doc']);
+        while ($page['hits']['hits']) {
+            yield from $page['hits']['hits'];
+            $page = $this->request('POST', '_search/scroll', ['scroll' => '1m', 'scroll_id' => $page['_scroll_id']]);
+        }
     }
 
     /**

@@ -11,6 +11,7 @@ use RuntimeException;
 final class TestShop
 {
     public const WORK = 'var/probe';
+    public const SHOW_SOLD_OUT = 'cataloginventory/options/show_out_of_stock';
     /** The number of products that reset() restores. */
     private const PRODUCTS = 40;
     private const INDEX_TABLES = '/^(catalog_product_index_(price|eav)(_ws\d+|_cg\d+)*|cataloginventory_stock_status'
@@ -57,7 +58,11 @@ final class TestShop
             $this->magento('setup:di:compile');
         }
         $this->magento('setup:config:set', '-n', "--http-cache-hosts=$pageCaches");
-        $this->configure(['system/full_page_cache/caching_application' => '2', 'web/seo/use_rewrites' => '0']);
+        $this->configure([
+            'system/full_page_cache/caching_application' => '2',
+            'web/seo/use_rewrites' => '0',
+            self::SHOW_SOLD_OUT => '0',
+        ]);
         $this->magento('indexer:set-mode', 'schedule');
     }
 
@@ -90,6 +95,11 @@ final class TestShop
         // Unlike cron, indexer:reindex ignores the time zones of websites.
         $this->runCronJobs('indexer_reindex_all_invalid');
         $this->cron();
+        $this->cleanChangelogs();
+    }
+
+    public function cleanChangelogs(): void
+    {
         $this->runCronJobs('indexer_clean_all_changelogs');
     }
 
@@ -124,6 +134,25 @@ final class TestShop
     {
         $this->sql("UPDATE {indexer_state} SET status = '$status', updated = UTC_TIMESTAMP()
             WHERE indexer_id = '$indexer'");
+    }
+
+    /**
+     * Replaces the catalog rule of this name with a discount of 20% for guests, and returns its id.
+     *
+     * @param array{attribute: string, operator: string, value: string} $condition
+     */
+    public function replaceRule(string $name, array $condition): int
+    {
+        $types = 'Magento\CatalogRule\Model\Rule\Condition';
+        $all = ['type' => "$types\\Combine", 'aggregator' => 'all', 'value' => '1'];
+        $json = addslashes(json_encode($all + ['conditions' => [['type' => "$types\\Product"] + $condition]]));
+        $this->sql("DELETE FROM {catalogrule} WHERE name = '$name'");
+        $this->sql("INSERT INTO {catalogrule} SET name = '$name', is_active = 1,
+            conditions_serialized = '$json', simple_action = 'by_percent', discount_amount = 20");
+        $id = (int) $this->database->lastInsertId();
+        $this->sql("INSERT INTO {catalogrule_customer_group} VALUES ($id, 0)");
+        $this->sql("INSERT INTO {catalogrule_website} SELECT $id, website_id FROM {store_website} WHERE website_id");
+        return $id;
     }
 
     public function canSuspendIndexers(): bool
@@ -180,6 +209,22 @@ final class TestShop
     public function indexRows(): array
     {
         return $this->rows(array_fill_keys($this->indexTables(), '*'));
+    }
+
+    /**
+     * Writes a file for import.php, and returns its path.
+     *
+     * @param list<array<string, mixed>> $rows
+     */
+    public static function writeCsv(array $rows): string
+    {
+        $empty = array_fill_keys(array_keys(array_merge(...$rows)), '');
+        $file = fopen(self::WORK . '/rows.csv', 'w');
+        foreach ([array_keys($empty), ...array_map(fn (array $row) => array_merge($empty, $row), $rows)] as $line) {
+            fputcsv($file, $line, escape: '');
+        }
+        fclose($file);
+        return self::WORK . '/rows.csv';
     }
 
     /** @return list<array<string, mixed>> */

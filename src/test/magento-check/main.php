@@ -4,11 +4,14 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
-// Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER CHECK
-$checks = ['Parity', 'Latency', 'Overlap', 'RandomFeed', 'RebuildCost', 'BulkChanges', 'Families', 'SecondStock'];
-foreach (['Process', 'TestShop', 'PurgeLog', 'Varnish', 'SearchEngine', 'Nodes', 'Writers', ...$checks] as $class) {
-    require __DIR__ . "/$class.php";
-}
+// Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER CHECK PRODUCTS
+spl_autoload_register(static function (string $class): void {
+    if (str_starts_with($class, __NAMESPACE__)) {
+        require __DIR__ . '/' . basename(strtr($class, '\\', '/')) . '.php';
+    }
+});
+// A comparison with a rebuild holds all index rows twice.
+ini_set('memory_limit', '-1');
 // Exiting runs the shutdown functions that stop the servers.
 pcntl_async_signals(true);
 pcntl_signal(SIGINT, static fn () => exit(130));
@@ -28,6 +31,7 @@ $check = match ($argv[2]) {
     'overlap' => new Overlap($shop, $nodes, $purges, $varnish),
     'reindex' => new RebuildCost($shop, $nodes),
     'feed' => new RandomFeed($shop, $nodes),
+    'cost' => new Cost($shop, $nodes, $purges, (int) $argv[3]),
 };
 $passed = $check->run();
 echo $passed ? "PASSED\n" : 'FAILED; the logs are in ' . realpath(TestShop::WORK) . "\n";

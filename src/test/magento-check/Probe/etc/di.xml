@@ -3,6 +3,10 @@
         xsi:noNamespaceSchemaLocation="urn:magento:framework:ObjectManager/etc/config.xsd">
     <type name="Magento\Framework\Mview\ActionInterface">
         <plugin name="probe_faults" type="IndexerCoordinator\Probe\Faults"/>
+        <plugin name="probe_counts" type="IndexerCoordinator\Probe\Counts"/>
+    </type>
+    <type name="Magento\CatalogRule\Model\Indexer\ReindexRuleGroupWebsite">
+        <plugin name="probe_counts" type="IndexerCoordinator\Probe\Counts"/>
     </type>
     <type name="Magento\Framework\Mview\Processor">
         <plugin name="probe_processor" type="IndexerCoordinator\Probe\ProcessorPlugin" sortOrder="-1"/>
