@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import java.nio.file.Files;
 import java.util.List;
@@ -649,6 +650,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     /** The products whose price a scheduled run indexes, this many seconds after the start. */
+    @CanIgnoreReturnValue
     private List<Integer> pricedAt(int seconds) throws Exception {
         shop.set("trace", "");
         shop.set("time", String.valueOf(START + seconds));
