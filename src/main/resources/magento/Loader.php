@@ -8,7 +8,8 @@ namespace IndexerCoordinator\Cron;
 
 /**
  * Runs this package from the command line, so that nothing is installed in the shop. PhpPackage.java passes this class
- * to php -r, with the arguments FILE... -- [ARGUMENT]... Each FILE is a path, a line break and the file's source.
+ * to php -r, with the arguments FILE... -- [ARGUMENT]... Each FILE is a path, a line break and the file's source,
+ * compressed and in Base64.
  *
  * The files are included through a stream wrapper, because an error in eval() would not name its file.
  */
@@ -23,17 +24,13 @@ final class Loader
     public mixed $context = null;
     private string $unread = '';
 
-    /**
-     * Takes the files from the arguments, and loads their classes on demand.
-     *
-     * @param (callable(string): string)|null $decode for sources that are not plain text
-     */
-    public static function install(?callable $decode = null): void
+    /** Takes the files from the arguments, and loads their classes on demand. */
+    public static function install(): void
     {
         [$program, $arguments] = [$_SERVER['argv'][0], array_slice($_SERVER['argv'], 1)];
         while (($file = array_shift($arguments) ?? '--') !== '--') {
             [$path, $source] = explode("\n", $file, 2) + [1 => ''];
-            self::$sources[$path] = $decode === null ? $source : $decode($source);
+            self::$sources[$path] = (string) gzuncompress(base64_decode($source));
         }
         $GLOBALS['argv'] = $_SERVER['argv'] = [$program, ...$arguments];
         $GLOBALS['argc'] = $_SERVER['argc'] = count($_SERVER['argv']);

@@ -7,19 +7,23 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.vertx.core.Future;
+import java.io.ByteArrayInputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.DeflaterInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The PHP package reaches PHP whole, and names only types that exist. */
 final class PhpPackageIT {
@@ -128,16 +132,18 @@ final class PhpPackageIT {
     }
 
     /** As with su -c or ssh. The whole command then has the limit of one argument. */
-    @Test
-    void wrapperMayJoinTheArguments() throws Exception {
-        List<String> wrapper =
-                List.of("bash", "-c", "exec bash -c \"php -d display_errors=1 $(printf '%q ' \"$@\")\"", "wrapper");
+    @ParameterizedTest
+    @ValueSource(strings = {"php", "as-shop-user"})
+    void wrapperMayJoinTheArguments(String name, @TempDir Path bin) throws Exception {
+        Path wrapper = Files.writeString(
+                bin.resolve(name), "#!/usr/bin/env bash\nexec bash -c \"php -d display_errors=1 $(printf '%q ' \"$@\")\"");
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
 
-        List<String> command = PhpScript.UPDATE_VIEWS.command(wrapper, List.of());
+        List<String> command = PhpScript.UPDATE_VIEWS.command(List.of(wrapper.toString()), List.of());
 
-        assertThat(String.join(" ", command).length()).isLessThan(ARGUMENT_BYTES * 3 / 4);
         // The fake application has no database here, which it notices only after the script has started it.
         assertThat(execute(command)).contains("indexer-coordinator://Shop/Shop.php(");
+        assertThat(String.join(" ", command).length()).isLessThan(ARGUMENT_BYTES * 3 / 4);
     }
 
     private static List<String> sources() throws Exception {
@@ -153,7 +159,9 @@ final class PhpPackageIT {
     /** Runs the package with this source in place of {@code update-views.php}, and returns the output. */
     private String run(List<String> php, String script, List<String> arguments) throws Exception {
         List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.command(php, arguments));
-        command.replaceAll(word -> word.startsWith("update-views.php\n") ? "update-views.php\n" + script : word);
+        byte[] compressed = new DeflaterInputStream(new ByteArrayInputStream(script.getBytes(UTF_8))).readAllBytes();
+        String replacement = "update-views.php\n" + Base64.getEncoder().encodeToString(compressed);
+        command.replaceAll(word -> word.startsWith("update-views.php\n") ? replacement : word);
         return execute(command);
     }
 

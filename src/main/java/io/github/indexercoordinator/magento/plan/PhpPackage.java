@@ -15,7 +15,8 @@ import java.util.zip.DeflaterInputStream;
 
 /**
  * Turns the PHP files of the jar into arguments for {@code php}, as {@code Loader.php} expects them. Linux limits each
- * argument to 128 KiB, so every file has its own.
+ * argument to 128 KiB, so every file has its own. They are compressed, because the command may be a wrapper that joins
+ * its arguments into one, as for {@code su -c}.
  */
 final class PhpPackage {
     /** Required at the top level, where a shop may have added global variables to it. */
@@ -24,47 +25,31 @@ final class PhpPackage {
     private static final String FOLDER = "/magento/";
     private static final Pattern COMMENT_OR_INDENT = Pattern.compile("(?m)^ *(?://.*|/\\*\\*(?s:.*?)\\*/)|^ +");
 
-    private static final Pattern PHP_BINARY = Pattern.compile("(/.*/)?php[\\d.]*");
-    private static final String DECODER = "fn (string $source): string => gzuncompress(base64_decode($source))";
-
     private static final String LOADER = read("Loader.php").replaceFirst("^<\\?php", "");
-    private static final List<Source> CLASSES = JarText.list(FOLDER).stream()
+    private static final List<String> CLASSES = JarText.list(FOLDER).stream()
             .filter(path -> path.contains("/") && path.endsWith(".php"))
-            .map(Source::of)
+            .map(PhpPackage::argument)
             .toList();
 
-    private final Source script;
-
-    private record Source(String path, String text) {
-        static Source of(String path) {
-            return new Source(path, read(path));
-        }
-
-        String argument(boolean compressed) {
-            return path + "\n" + (compressed ? compress(text) : text);
-        }
-    }
-
-    /** @param script the file that runs after Magento's bootstrap */
-    PhpPackage(String script) {
-        this.script = Source.of(script);
-    }
+    private PhpPackage() {}
 
     /**
-     * The arguments that run the script. Its own arguments may follow.
+     * The arguments that run a script. Its own arguments may follow.
      *
-     * @param program the first word of the command. A wrapper gets the files compressed, because it may join them into
-     *     one argument, as for {@code su -c}. PHP gets plain text, which no malware scanner takes for obfuscation.
+     * @param script the file that runs after Magento's bootstrap
      */
-    List<String> arguments(String program) {
-        boolean compressed = !PHP_BINARY.matcher(program).matches();
+    static List<String> arguments(String script) {
         // The comment shows the script at the start of a process listing.
-        String code = "/* %1$s */%2$sLoader::install(%3$s); require '%4$s'; Loader::run('%1$s');"
-                .formatted(script.path(), LOADER, compressed ? DECODER : "", BOOTSTRAP);
-        List<String> words = new ArrayList<>(List.of("-r", code, "--", script.argument(compressed)));
-        CLASSES.forEach(file -> words.add(file.argument(compressed)));
+        String code = "/* %1$s */%2$sLoader::install(); require '%3$s'; Loader::run('%1$s');"
+                .formatted(script, LOADER, BOOTSTRAP);
+        List<String> words = new ArrayList<>(List.of("-r", code, "--", argument(script)));
+        words.addAll(CLASSES);
         words.add("--");
-        return words;
+        return List.copyOf(words);
+    }
+
+    private static String argument(String path) {
+        return path + "\n" + compress(read(path));
     }
 
     private static String compress(String text) {

@@ -18,12 +18,12 @@ public enum PhpScript {
 
     private final String file;
 
-    @SuppressWarnings("ImmutableEnumChecker") // It does not change after its construction.
-    private final PhpPackage source;
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+    private final List<String> source;
 
     PhpScript(String file) {
         this.file = file;
-        source = new PhpPackage(file);
+        source = PhpPackage.arguments(file);
     }
 
     /**
@@ -39,13 +39,13 @@ public enum PhpScript {
     /** Replaces the script's name in a configured command with the arguments that make PHP run it. */
     List<String> expand(List<String> command) {
         return command.stream()
-                .flatMap(word -> word.equals(file) ? source.arguments(command.get(0)).stream() : Stream.of(word))
+                .flatMap(word -> word.equals(file) ? source.stream() : Stream.of(word))
                 .toList();
     }
 
     /** The command that runs this script with the given interpreter. */
     public List<String> command(List<String> php, Collection<String> arguments) {
-        return Stream.of(php, source.arguments(php.isEmpty() ? "" : php.get(0)), arguments)
+        return Stream.of(php, source, arguments)
                 .flatMap(Collection::stream)
                 .toList();
     }
