@@ -22,9 +22,9 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Kills the database sessions of a run whose processes have exited, and waits until they are gone, the lease has ended
- * or an operator has freed the lock. The lease is renewed only while a session is seen in table maintenance, which cannot
- * be interrupted. If the sessions may outlast the lease, the locks are left to expire, and the wait ends early enough for
- * the run's result to be stored. Use it from the host's context.
+ * or an operator has freed the lock. The lease is renewed only while the database's last answer shows a session in table
+ * maintenance, which cannot be interrupted. If the sessions may outlast the lease, the locks are left to expire, and the
+ * wait ends early enough for the run's result to be stored. Use it from the host's context.
  */
 final class StatementWait {
     private static final Logger LOG = LoggerFactory.getLogger(StatementWait.class);
@@ -116,8 +116,6 @@ final class StatementWait {
                 .andThen(remaining -> {
                     if (remaining.succeeded()) {
                         killed(remaining.result());
-                    } else {
-                        lease.stop();
                     }
                 })
                 .otherwiseEmpty();

@@ -85,16 +85,16 @@ final class StatementWaitTest {
         assertThat(fleet.runs()).hasSize(2).last().asString().startsWith("work@web2");
     }
 
-    /** Redis would take the events of all such runs for one, because their writes have no owner. */
+    /** An exec has no other way to publish it. */
     @Test
-    void resultOfALockThatIsLeftToExpireIsPublishedByTheNode() throws Exception {
+    void resultOfALockThatIsLeftToExpireIsPublishedWithItsWrite() throws Exception {
         database.behindProxy = true;
         fleet.store().announces = true;
         startRun();
         fleet.advanceSeconds(3);
 
         assertThat(fleet.published("released", "outcome")).containsExactly("timed-out");
-        assertThat(fleet.store().told).containsExactly("lock-won");
+        assertThat(fleet.store().told).containsExactly("lock-won", "released");
     }
 
     @Test
@@ -114,17 +114,19 @@ final class StatementWaitTest {
     }
 
     @Test
-    void renewalResumesIfTheMaintenanceIsSeenAgainJustBeforeTheExpiry() throws Exception {
+    void maintenanceKeepsTheLockUntilTheDatabaseReportsItsEnd() throws Exception {
         database.inMaintenance.add(new Session(50_000, "client"));
         startRun();
-        fleet.trigger("web1", "work", "second");
         fleet.advanceSeconds(4);
 
         database.down = true;
-        fleet.advanceSeconds(12);
-        database.down = false;
         fleet.advanceSeconds(60);
+        assertThat(fleet.store().owner("work")).startsWith("web1");
 
+        database.down = false;
+        database.inMaintenance.clear();
+        fleet.advanceSeconds(60);
         assertThat(fleet.runs()).hasSize(1);
+        assertThat(fleet.ledger("work").last().info().outcome()).isEqualTo(RunOutcome.TIMED_OUT);
     }
 }
