@@ -2,7 +2,8 @@
 -- KEYS: the indexer's book, its :paused key, its lock, the locks that are held with it; for a write then the history and, where programs have chosen a name, the
 --   sorted set of what is held
 -- ARGV: how many locks; for a write then: the ledger as seen, the ledger to be, token, owner to be ('': nobody), ttl in ms, for how many seconds the
---   ledger is kept; with an event then its name, whether it mends ('1'), channel, text, most entries of the history, ms to keep them
+--   ledger is kept; with an event then its name, whether it mends ('1'), channel, text, most entries of the history, ms to keep them,
+--   and its run's token
 -- Answers {applied, clock in µs, ledger, owner, ms left (-1: no end), owner, ms left, ...}; a write that has taken or freed all of them: {1, clock}.
 -- If the :paused key has changed, only answers {-1, clock, ledger, value, expiry, previous expiry}.
 -- include trim.lua
@@ -42,7 +43,7 @@ if #ARGV > 1 and here == ARGV[2] and (ours or ARGV[5] ~= ARGV[4]) then
       held[i] = owner
     end
   end
-  if #ARGV > 7 then tell(book, KEYS[locks + 3], token, ARGV[8], ARGV[9], ARGV[10], ARGV[11], ARGV[12], ARGV[13]) end
+  if #ARGV > 7 then tell(book, KEYS[locks + 3], ARGV[14], ARGV[8], ARGV[9], ARGV[10], ARGV[11], ARGV[12], ARGV[13]) end
   call('EXPIRE', book, ARGV[7])
   local all = KEYS[locks + 4]
   if all and owner == token then

@@ -401,10 +401,8 @@ public final class Lease {
         Set<LockStore> published = new HashSet<>();
         Future<?> writes = Future.succeededFuture();
         for (StoreLease part : parts) {
-            // A store tells the events of runs apart by the write's owner, and a write that frees nothing has none.
-            Optional<LockEvent> event = part.store.publishesEvents() && grant.lockWonPublished() && !leftToExpire
-                    ? Optional.of(released)
-                    : Optional.empty();
+            Optional<LockEvent> event =
+                    part.store.publishesEvents() && grant.lockWonPublished() ? Optional.of(released) : Optional.empty();
             writes = writes.compose(before -> release.writeTo(part, event).onSuccess(has -> {
                 if (has && event.isPresent()) {
                     published.add(part.store);

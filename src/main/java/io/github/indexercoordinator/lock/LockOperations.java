@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.LockStore.Lock;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockStore.View;
@@ -343,7 +344,8 @@ public record LockOperations(LockStores stores) {
             }
             Copy copy = Copy.of(view.ledgerText());
             LastRun last = copy.ledger().last();
-            boolean hasResult = last.info().endedAtMillis() > 0 && copy.ledger().settledFence() >= last.fence();
+            boolean hasResult = last.info().endedAtMillis() > 0
+                    && (last.info().kind() != RunKind.JOB || copy.ledger().settledFence() >= last.fence());
             boolean ours = last.ownerToken().equals(request.ownerToken()) && !hasResult;
             Ledger next = ours ? copy.ledger().revoked(request.by(), view.clockMicros() / 1000) : copy.ledger();
             if (OwnerToken.revoked(request.ownerToken()) && copy.fault().isEmpty()) {

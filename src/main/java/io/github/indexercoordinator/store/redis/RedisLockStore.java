@@ -132,7 +132,8 @@ public final class RedisLockStore implements LockStore {
                     keys.channel(event.name(), event.job()),
                     keys.tag().addTo(event.json()),
                     Integer.toString(keys.maxEntries()),
-                    Long.toString(keys.keep().toMillis())));
+                    Long.toString(keys.keep().toMillis()),
+                    event.ownerToken()));
         });
         return run(writes, scriptKeys, arguments)
                 .onFailure(writes::verify)

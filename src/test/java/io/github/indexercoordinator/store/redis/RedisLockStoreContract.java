@@ -183,6 +183,19 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertEquals("1", tell("xlen", keys.history()));
     }
 
+    /** The write of a run whose locks are left to expire names no owner. */
+    @Test
+    void eventsOfDifferentRunsArePublishedWhateverOwnerTheirWritesName() throws Exception {
+        hold(NAMES, "", "{}", "a", TTL);
+        for (String run : List.of("a", "b")) {
+            LockEvent released = new LockEvent(run, "price", "released", "{}", false);
+            Write write = new Write(NAMES, "{}", "{}", "-", "", Duration.ZERO, Optional.of(released));
+            assertThat(answer(store().write(write)).applied()).isTrue();
+        }
+
+        assertThat(tell("xlen", keys.history())).isEqualTo("2");
+    }
+
     @Test
     void whatProgramsDoPushesNoRunsOut() throws Exception {
         String report = LockKeys.chosen("report");
