@@ -136,7 +136,8 @@ final class PhpPackageIT {
     @ValueSource(strings = {"php", "as-shop-user"})
     void wrapperMayJoinTheArguments(String name, @TempDir Path bin) throws Exception {
         Path wrapper = Files.writeString(
-                bin.resolve(name), "#!/usr/bin/env bash\nexec bash -c \"php -d display_errors=1 $(printf '%q ' \"$@\")\"");
+                bin.resolve(name),
+                "#!/usr/bin/env bash\nexec bash -c \"php -d display_errors=1 $(printf '%q ' \"$@\")\"");
         assertThat(wrapper.toFile().setExecutable(true)).isTrue();
 
         List<String> command = PhpScript.UPDATE_VIEWS.command(List.of(wrapper.toString()), List.of());

@@ -45,8 +45,6 @@ public enum PhpScript {
 
     /** The command that runs this script with the given interpreter. */
     public List<String> command(List<String> php, Collection<String> arguments) {
-        return Stream.of(php, source, arguments)
-                .flatMap(Collection::stream)
-                .toList();
+        return Stream.of(php, source, arguments).flatMap(Collection::stream).toList();
     }
 }
