@@ -139,12 +139,7 @@ final class Cost
 
     private function php(string $script, string ...$arguments): void
     {
-        $process = new Process('changes.log', PHP_BINARY, __DIR__ . "/$script", ...$arguments);
-        while (($exitCode = $process->exitCode()) === null) {
-            $this->tick?->__invoke();
-            usleep(200000);
-        }
-        if ($exitCode !== 0) {
+        if (Process::script(fn () => $this->tick?->__invoke(), $script, ...$arguments) !== 0) {
             throw new RuntimeException("$script has failed; see " . TestShop::WORK . '/changes.log');
         }
     }

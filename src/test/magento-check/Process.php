@@ -29,6 +29,21 @@ final class Process
         return implode("\n", $lines);
     }
 
+    /**
+     * Runs one of the check's scripts, and returns its exit code.
+     *
+     * @param callable(): mixed $tick called repeatedly in the meantime
+     */
+    public static function script(callable $tick, string $script, string ...$arguments): int
+    {
+        $process = new self('changes.log', PHP_BINARY, __DIR__ . "/$script", ...$arguments);
+        while (($exitCode = $process->exitCode()) === null) {
+            $tick();
+            usleep(200000);
+        }
+        return $exitCode;
+    }
+
     public static function await(string $what, callable $condition, int $seconds = 240): void
     {
         for ($deadline = time() + $seconds; !$condition(); usleep(200000)) {

@@ -145,11 +145,6 @@ final class RandomFeed
 
     private function php(string $script, string ...$arguments): int
     {
-        $process = new Process('changes.log', PHP_BINARY, __DIR__ . "/$script", ...$arguments);
-        while (($exitCode = $process->exitCode()) === null) {
-            $this->tick?->__invoke();
-            usleep(200000);
-        }
-        return $exitCode;
+        return Process::script(fn () => $this->tick?->__invoke(), $script, ...$arguments);
     }
 }

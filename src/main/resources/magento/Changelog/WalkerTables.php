@@ -5,7 +5,6 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\Changelog;
 
 use IndexerCoordinator\Cron\Shop\Shop;
-use Throwable;
 
 /** The ordinary tables that Magento's newer changelog walker creates for an update. A killed update leaves them. */
 final class WalkerTables
@@ -29,12 +28,7 @@ final class WalkerTables
     public function dropExcept(string $view, array $foreign): void
     {
         foreach (array_diff($this->of($view), $foreign) as $table) {
-            try {
-                $this->shop->database->execute("DROP TABLE IF EXISTS `$table`");
-                echo "$view: dropped the leftover table $table\n";
-            } catch (Throwable $error) {
-                $this->shop->report("$view: cannot drop the leftover table $table", $error);
-            }
+            $this->shop->dropLeftover($view, $table);
         }
     }
 }

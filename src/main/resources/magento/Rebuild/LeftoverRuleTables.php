@@ -6,7 +6,6 @@ namespace IndexerCoordinator\Cron\Rebuild;
 
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Shop\Shop;
-use Throwable;
 
 /** The tables in which Magento applies all catalog rules. It drops them in a destructor, which a kill skips. */
 final class LeftoverRuleTables
@@ -27,12 +26,7 @@ final class LeftoverRuleTables
             return;
         }
         foreach (array_filter($tables, $this->outlivesSaves(...)) as $table) {
-            try {
-                $database->execute("DROP TABLE IF EXISTS `$table`");
-                echo Products::RULE_DEFINITIONS . ": dropped the leftover table $table\n";
-            } catch (Throwable $error) {
-                $this->shop->report(Products::RULE_DEFINITIONS . ": cannot drop the leftover table $table", $error);
-            }
+            $this->shop->dropLeftover(Products::RULE_DEFINITIONS, $table);
         }
     }
 

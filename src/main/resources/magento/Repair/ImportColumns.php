@@ -45,18 +45,18 @@ final class ImportColumns
     public function writesUnlogged(array $row): bool
     {
         foreach ($row as $column => $value) {
-            $this->isLogged[$column] ??= preg_match(self::STOCK, "$column") || $this->isAttribute("$column");
-            if (!$this->isLogged[$column] && ($value !== null || !preg_match(self::LINKS, "$column"))) {
+            if (!$this->isLogged("$column") && ($value !== null || !preg_match(self::LINKS, "$column"))) {
                 return true;
             }
         }
         return false;
     }
 
-    /** @param array<string, mixed> $row one that writesUnlogged() has seen */
+    /** @param array<string, mixed> $row */
     public function writesFilters(array $row): bool
     {
-        return (bool) array_filter(array_intersect_key($this->attributes ?? [], $row));
+        $isFilter = fn (int|string $column): bool => $this->isLogged("$column") && !empty($this->attributes[$column]);
+        return (bool) array_filter(array_keys($row), $isFilter);
     }
 
     /** @param array<string, mixed> $row */
@@ -65,6 +65,11 @@ final class ImportColumns
         $columns = preg_replace('/^use_config_/', '', array_keys($row));
         $isParent = in_array($row['product_type'] ?? '', ['configurable', 'bundle', 'grouped'], true);
         return (bool) array_intersect($columns, [...self::STOCK_SETTINGS, ...($isParent ? ['is_in_stock'] : [])]);
+    }
+
+    private function isLogged(string $column): bool
+    {
+        return $this->isLogged[$column] ??= preg_match(self::STOCK, $column) || $this->isAttribute($column);
     }
 
     private function isAttribute(string $column): bool

@@ -7,7 +7,6 @@ namespace IndexerCoordinator\Cron\Repair;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\View\ViewDependencies;
-use Magento\Framework\App\Config\ScopeConfigInterface;
 
 /**
  * Checks the products whose stock an import has saved, which it does for every row. If nothing has changed, no trigger
@@ -22,9 +21,7 @@ final class ImportedStock
     /** @param list<int> $products */
     public function check(array $products): void
     {
-        $managed = (int) $this->shop->objects->get(ScopeConfigInterface::class)
-            ->getValue('cataloginventory/item_options/manage_stock');
-        $status = "IF(IF(use_config_manage_stock, $managed, manage_stock), is_in_stock, 1)";
+        $status = "IF({$this->shop->stockOption('manage_stock')}, is_in_stock, 1)";
         $sql = 'SELECT product_id FROM {cataloginventory_stock_status} indexed'
             . ' JOIN {cataloginventory_stock_item} item USING (product_id)'
             . ' JOIN {catalog_product_entity} ON entity_id = product_id'

@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
+use IndexerCoordinator\Cron\Rebuild\RequiredRebuilds;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
 
@@ -39,7 +40,7 @@ final class RepeatedRepair
         $record->recent = Ids::distinct([...$record->recent, ...$products]);
         $record->earlier = Ids::without($record->earlier, $products);
         if (count($record->recent) + count($record->earlier) > Database::MAX_STORED_IDS) {
-            $this->shop->requireRebuild($this->indexers, 'the stock of too many products was saved');
+            (new RequiredRebuilds($this->shop))->add($this->indexers, 'the stock of too many products was saved');
             $record->recent = $record->earlier = $products = [];
         }
         $record->save();

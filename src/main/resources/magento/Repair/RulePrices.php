@@ -8,6 +8,7 @@ use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ChangelogTable;
 use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Rebuild\RequiredRebuilds;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\View\ViewDependencies;
@@ -86,7 +87,8 @@ final class RulePrices
         if ($price->getView()->isEnabled() && $log->exists() && !$this->areReadersInvalid()) {
             $after = isset($stored['overflow']) ? null : $this->current();
             if ($after === null) {
-                $this->shop->requireRebuild(self::READERS, 'too many products have a catalog rule to compare them');
+                (new RequiredRebuilds($this->shop))
+                    ->add(self::READERS, 'too many products have a catalog rule to compare them');
             } else {
                 $log->append(self::differing(self::unpack($stored['ids'], $stored['checksums'] ?? []), $after));
             }

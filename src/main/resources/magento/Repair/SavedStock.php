@@ -10,7 +10,6 @@ use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\View\ViewDependencies;
 use Magento\CatalogRule\Model\ResourceModel\Rule\Collection as Rules;
-use Magento\Framework\App\Config\ScopeConfigInterface;
 
 /**
  * Repairs the damage that saving the stock of a configurable product's child does to the indexes. The saving process
@@ -110,8 +109,9 @@ final class SavedStock
         $link = (new Products($this->database))->linkColumn();
         $enabled = "SELECT 1 FROM {catalog_product_entity_int} v JOIN {eav_attribute} USING (attribute_id)
             WHERE v.$link = c.$link AND attribute_code = 'status' AND v.value = 1";
-        $hasStock = "cs.stock_status OR NOT {$this->itemOption('manage_stock')}
-            OR si.status AND (si.quantity > {$this->itemOption('min_qty')} OR {$this->itemOption('backorders')})";
+        $option = $this->shop->stockOption(...);
+        $hasStock = "cs.stock_status OR NOT {$option('manage_stock')}
+            OR si.status AND (si.quantity > {$option('min_qty')} OR {$option('backorders')})";
         // In Adobe Commerce, each scheduled version of a parent has its own children.
         $availableChild = "SELECT 1 FROM {catalog_product_entity} version
             JOIN {catalog_product_super_link} sibling ON sibling.parent_id = version.$link
@@ -124,13 +124,5 @@ final class SavedStock
             JOIN {catalog_product_entity} p ON p.$link = l.parent_id
             JOIN {cataloginventory_stock_status} s ON s.product_id = p.entity_id AND s.stock_status
             WHERE $column IN (" . implode(',', $ids) . ") AND NOT EXISTS ($availableChild)";
-    }
-
-    /** An SQL expression for a stock item's own value, or else the shop's. */
-    private function itemOption(string $name): string
-    {
-        $settings = $this->shop->objects->get(ScopeConfigInterface::class);
-        $default = (float) $settings->getValue("cataloginventory/item_options/$name");
-        return "IF(item.use_config_$name, $default, item.$name)";
     }
 }

@@ -7,6 +7,7 @@ namespace IndexerCoordinator\Cron\Repair;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
+use IndexerCoordinator\Cron\Rebuild\RequiredRebuilds;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\View\ViewDependencies;
 use Throwable;
@@ -34,6 +35,7 @@ final class UnloggedChanges
             'saved stock' => fn () => (new SavedStock($this->shop, $this->dependencies))->checkAgain(),
             'bundle stock' => fn () => (new BundleStock($this->shop, $this->dependencies))->checkAgain(),
             'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
+            'required rebuilds' => fn () => (new RequiredRebuilds($this->shop))->invalidateResumed(),
         ];
         $succeeded = true;
         foreach ($searches as $subject => $search) {

@@ -109,24 +109,6 @@ final class Shop
         }
     }
 
-    /**
-     * Invalidates indexers in place of a repair that is too large. A rebuild in progress may have missed the damage.
-     *
-     * @param list<string> $ids
-     */
-    public function requireRebuild(array $ids, string $reason): void
-    {
-        foreach (array_intersect($ids, array_keys($this->indexers())) as $id) {
-            $indexer = $this->indexer($id);
-            if ($indexer->getStatus() === 'suspended') {
-                echo "$id: needs a full reindex once it is resumed, because $reason\n";
-            } elseif (!$indexer->isInvalid()) {
-                echo "$id: invalidated, because $reason\n";
-                $indexer->getState()->setStatus('invalid')->save();
-            }
-        }
-    }
-
     /** Whether the storefront lists sold-out products, which then keep their prices. */
     public function showsSoldOut(): bool
     {
@@ -134,11 +116,29 @@ final class Shop
             ->getValue('cataloginventory/options/show_out_of_stock');
     }
 
+    /** An SQL expression for a setting of the stock item named "item": its own value, or else the shop's. */
+    public function stockOption(string $name): string
+    {
+        $default = $this->objects->get(ScopeConfigInterface::class)->getValue("cataloginventory/item_options/$name");
+        return "IF(item.use_config_$name, " . (float) $default . ", item.$name)";
+    }
+
     /** Removes the "working" status that our own interrupted update has left on a view. */
     public function resetView(string $view): void
     {
         $sql = "UPDATE {mview_state} SET status = 'idle' WHERE view_id = ? AND status = 'working'";
         $this->database->execute($sql, [$view]);
+    }
+
+    /** Drops a table that a killed update or rebuild of a view has left. A failure is only reported. */
+    public function dropLeftover(string $view, string $table): void
+    {
+        try {
+            $this->database->execute("DROP TABLE IF EXISTS `$table`");
+            echo "$view: dropped the leftover table $table\n";
+        } catch (Throwable $error) {
+            $this->report("$view: cannot drop the leftover table $table", $error);
+        }
     }
 
     /** The current Unix time. */

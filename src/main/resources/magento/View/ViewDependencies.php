@@ -9,12 +9,9 @@ use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
-use IndexerCoordinator\Cron\Repair\BundleStock;
 use IndexerCoordinator\Cron\Repair\CategoryMoves;
-use IndexerCoordinator\Cron\Repair\RemovedLinks;
 use IndexerCoordinator\Cron\Repair\RulePrices;
-use IndexerCoordinator\Cron\Repair\SavedStock;
-use IndexerCoordinator\Cron\Repair\SoldOutProducts;
+use IndexerCoordinator\Cron\Repair\ViewRepairs;
 use IndexerCoordinator\Cron\Search\SearchDocuments;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
@@ -28,6 +25,8 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 final class ViewDependencies
 {
     public const STOCK = 'cataloginventory_stock';
+    public const STOCKS = [self::STOCK, Products::INVENTORY];
+    public const CATEGORIES = 'catalog_product_category';
     public const RULES = 'catalogrule_product';
     public const ATTRIBUTES = 'catalog_product_attribute';
     public const PRICE = 'catalog_product_price';
@@ -37,8 +36,6 @@ final class ViewDependencies
         ...self::STOCKS, self::CATEGORIES, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH,
     ];
 
-    private const STOCKS = [self::STOCK, Products::INVENTORY];
-    private const CATEGORIES = 'catalog_product_category';
     /** By source, the dependents that miss some of its changes: those of tier prices, websites and anchors. */
     private const UNSUBSCRIBED = [
         self::PRICE => [self::SEARCH],
@@ -99,7 +96,7 @@ final class ViewDependencies
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
         $products = $this->products->of($queue->id, $entities);
-        $this->repairAfter($queue->id, $products);
+        (new ViewRepairs($this->shop, $this))->after($queue, $products);
         $stale = $this->staleAfter($queue->id, $products);
         $changed = $queue->id === Products::CATEGORY_TREE ? $this->moves->moved($products) : $products;
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
@@ -107,31 +104,6 @@ final class ViewDependencies
             if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
                 $this->requeue($dependent, $products, [...$stale, ...$this->missed($id, $queue->id, $changed)]);
             }
-        }
-    }
-
-    /** @param list<int> $products those that the view has just indexed */
-    private function repairAfter(string $view, array $products): void
-    {
-        if ($view === Products::RULE_DEFINITIONS) {
-            RulePrices::ofView($this->shop)->queueDifferences();
-        }
-        if ($view === self::STOCK) {
-            $reprice = fn (array $flipped) => $this->changed($flipped, [self::PRICE]);
-            (new SoldOutProducts($this->shop))->findChanges($this->queues[$view]->record, $products, $reprice);
-        }
-        if ($view === Products::INVENTORY) {
-            (new SavedStock($this->shop, $this))->check($products);
-        }
-        // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
-        if (in_array($view, [...self::STOCKS, self::SEARCH], true)) {
-            (new BundleStock($this->shop, $this))->check($products);
-        }
-        // A deletion fires only the triggers of the product table, which the price view has.
-        if ($view === self::PRICE && $deleted = $this->products->deleted($products)) {
-            (new RemovedLinks($this->shop->database))->suspect();
-            // The attribute view follows that of categories, unless that one is updated on save.
-            $this->changed($deleted, [isset($this->queues[self::CATEGORIES]) ? self::CATEGORIES : self::ATTRIBUTES]);
         }
     }
 
@@ -148,6 +120,12 @@ final class ViewDependencies
                 $queue->log->append($this->products->entitiesIn($id, $products));
             }
         }
+    }
+
+    /** Whether the view is updated by schedule, rather than on save. */
+    public function isScheduled(string $view): bool
+    {
+        return isset($this->queues[$view]);
     }
 
     /** Whether a product was deleted that the price view, which reports deletions, has not processed. */

@@ -84,6 +84,7 @@ final class ViewsRun
                 $this->shop->report('rule groups', $error);
                 return false;
             }
+            echo "rule groups: postponed to the next scheduled run, because another transaction holds a lock\n";
         }
         return true;
     }

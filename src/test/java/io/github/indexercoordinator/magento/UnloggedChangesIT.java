@@ -174,8 +174,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void restockReachesPricesAndSearchIfSoldOutProductsAreShown() throws Exception {
-        Files.createDirectories(shop.root().resolve("var/cataloginventory/options"));
-        shop.set("cataloginventory/options/show_out_of_stock", "1");
+        showSoldOutProducts();
         sellOut(7);
         assertThat(pricedAt(60)).containsExactly(7);
         shop.change(STOCK, 8);
@@ -195,15 +194,87 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @Test
     void tooManyRestockedChildrenInvalidateTheIndexes() throws Exception {
         addConfigurableProduct();
-        sql("""
-                SET SESSION group_concat_max_len = 10000000;
-                INSERT INTO m2_flag SELECT 'indexer_coordinator_restocked', CONCAT('{"ids":[', GROUP_CONCAT(seq), ']}')
-                  FROM seq_2_to_500001""");
+        fillRecord("restocked");
         shop.change("inventory", 501);
 
         assertThat(watchRun()).contains(STOCK + ": invalidated", RULE + ": invalidated", SEARCH + ": invalidated");
         assertThat(shop.database().ask("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%restocked'"))
                 .isEmpty();
+    }
+
+    @Test
+    void suspendedIndexIsInvalidatedOnceItIsResumed() throws Exception {
+        addConfigurableProduct();
+        fillRecord("restocked");
+        shop.setStatus(SEARCH, "suspended");
+        shop.change("inventory", 501);
+        assertThat(watchRun()).contains(SEARCH + ": will be invalidated once it is resumed");
+
+        shop.setStatus(SEARCH, "valid");
+
+        assertThat(scheduledRun()).contains(SEARCH + ": invalidated, because the stock of too many products");
+        shop.setStatus(SEARCH, "valid");
+        assertThat(scheduledRun()).doesNotContain("invalidated");
+    }
+
+    @Test
+    void tooManyChildrenOfBundlesInvalidateTheIndexes() throws Exception {
+        shop.set("module", "Magento_InventoryBundleProductIndexer");
+        sql("CREATE TABLE m2_catalog_product_bundle_selection SELECT 100 AS parent_product_id, 1 AS product_id");
+        fillRecord("bundle_children");
+        shop.change("inventory", 501);
+
+        assertThat(watchRun()).contains("inventory: invalidated", PRICE + ": invalidated", SEARCH + ": invalidated");
+    }
+
+    @Test
+    void withTooManySoldOutProductsEveryStockChangeReachesPrices() throws Exception {
+        showSoldOutProducts();
+        shop.change(STOCK, 1);
+        pricedAt(60);
+        fillRecord("sold_out");
+        sql("UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 1");
+        sellOut(1);
+        pricedAt(120);
+
+        shop.change(STOCK, 8);
+
+        assertThat(pricedAt(180)).containsExactly(8);
+        assertThat(shop.database().ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%sold_out'"))
+                .containsExactly("{\"overflow\":true}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'sku-1, sku-100', 1", "sku-100, 0"})
+    void newBundleWithoutAChildInAStockGetsTheRowOfARebuild(String absent, int added) throws Exception {
+        showSoldOutProducts();
+        shop.set("walker", "standard");
+        shop.set("module", "Magento_InventoryBundleProductIndexer");
+        sql("""
+                UPDATE m2_catalog_product_entity SET type_id = 'bundle' WHERE entity_id = 100;
+                ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5;
+                DELETE FROM m2_inventory_stock_2 WHERE FIND_IN_SET(sku, '%s')""".formatted(absent.replace(" ", "")));
+        shop.change(SEARCH, 100);
+
+        watchRun();
+        watchRun();
+
+        assertThat(shop.database().ask("SELECT 1 FROM m2_inventory_stock_2 WHERE sku = 'sku-100' AND NOT is_salable"))
+                .hasSize(added);
+        assertThat(indexed(SEARCH)).hasSize(1 + added);
+    }
+
+    private void showSoldOutProducts() throws Exception {
+        Files.createDirectories(shop.root().resolve("var/cataloginventory/options"));
+        shop.set("cataloginventory/options/show_out_of_stock", "1");
+    }
+
+    /** Stores as many ids as a record may hold, without that of product 1. */
+    private void fillRecord(String name) throws Exception {
+        sql("""
+                SET SESSION group_concat_max_len = 10000000;
+                REPLACE m2_flag SELECT 'indexer_coordinator_%s', CONCAT('{"ids":[', GROUP_CONCAT(seq + 1000), ']}')
+                  FROM seq_1_to_500000""".formatted(name));
     }
 
     @Test

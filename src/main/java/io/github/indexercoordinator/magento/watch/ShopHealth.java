@@ -86,7 +86,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
                         found.stream().flatMap(each -> each.result().stream()).toList());
     }
 
-    /** Each attempt of a failing rebuild marks the indexer anew, so the job's failures tell how long it has been invalid. */
+    /** Each attempt at a rebuild updates the indexer's row, so only the job's failures show how long it is invalid. */
     private Future<List<Problem>> invalidIndex(String id, IndexerState state, Instant toleratedAfter) {
         Future<Failures> failures = jobs.configuration().indexers().containsKey(id)
                 ? jobs.locks().apply(id).map(lock -> lock.ledger().last().info().failures())
