@@ -13,11 +13,14 @@ final class Cost
     private const PATIENCE = 3600;
     private const RULE = 'save a rule';
     private const RULE_CPU_TARGET = 1.2;
+    private const BACKLOG_TIME_TARGET = 1.3;
 
     private LargeCatalog $catalog;
     /** Called repeatedly while a change is being made. */
     private ?Closure $tick = null;
     private bool $passed = true;
+    /** @var list<UrgentChanges> of each backlog: under cron, under the nodes, and with kills */
+    private array $urgent = [];
 
     public function __construct(
         private TestShop $shop,
@@ -49,10 +52,12 @@ final class Cost
         $bound = sprintf('no view update; CPU time %.2f times', $nodes->cpu / $cron[self::RULE]->cpu);
         $bound .= " cron's, target " . self::RULE_CPU_TARGET;
         $this->report(self::RULE, $cron[self::RULE], $nodes, $bound, !$nodes->entities);
+        $usages = [];
         foreach ($cases as $name => [$change, $bound, $isMet]) {
-            $nodes = $this->underNodes($change);
-            $this->report($name, $cron[$name], $nodes, $bound, $isMet($nodes, $cron[$name]));
+            $usages[$name] = $this->underNodes($change);
+            $this->report($name, $cron[$name], $usages[$name], $bound, $isMet($usages[$name], $cron[$name]));
         }
+        $this->killDuringBacklog($cron[$this->backlogCase()], $usages[$this->backlogCase()]);
         $this->nodes->stop();
         $comparison = new RebuildComparison($this->shop, new SearchEngine($this->shop));
         return $comparison->countWrong('cost', 'indexCron') === 0 && $this->passed;
@@ -78,8 +83,8 @@ final class Cost
                 "1.3 times cron's entities and tags",
                 $within(1.3),
             ],
-            'change ' . 40 * $percent . ' prices' => [
-                fn () => $this->call('reprice', $this->catalog->firstId + 12 * $percent, 40 * $percent, self::price()),
+            $this->backlogCase() => [
+                $this->makeBacklog(...),
                 "2 times cron's tags",
                 fn (Usage $nodes, Usage $cron): bool => $nodes->tags <= 2 * $cron->tags,
             ],
@@ -90,6 +95,56 @@ final class Cost
                 fn (Usage $nodes): bool => $nodes->scans <= ceil($nodes->seconds / 60) + 1,
             ],
         ];
+    }
+
+    private function backlogCase(): string
+    {
+        return 'change ' . 40 * intdiv($this->catalog->size, 100) . ' prices';
+    }
+
+    private function makeBacklog(): void
+    {
+        $percent = intdiv($this->catalog->size, 100);
+        $this->call('reprice', $this->catalog->firstId + 12 * $percent, 40 * $percent, self::price());
+        $first = $this->catalog->firstId + (76 + 2 * count($this->urgent)) * $percent;
+        $this->urgent[] = new UrgentChanges($this->purges, $first);
+    }
+
+    private function killDuringBacklog(Usage $cron, Usage $undisturbed): void
+    {
+        $kills = 0;
+        $killed = $this->underNodes(function () use (&$kills): void {
+            $this->makeBacklog();
+            for (; $kills < 2 && $this->awaitSlices(3); $kills++) {
+                $this->nodes->stopHolder(SIGKILL);
+                $this->nodes->start();
+            }
+        });
+        $allowed = array_sum($undisturbed->entities) + $kills * max([0, ...$this->nodes->slices()]);
+        $isMet = array_sum($killed->entities) <= 1.05 * $allowed;
+        $this->report("{$this->backlogCase()} with $kills kills", null, $killed, 'one more slice each', $isMet);
+
+        echo "behind the backlog (target: " . self::BACKLOG_TIME_TARGET . " times cron's time to work it off)\n";
+        foreach (['cron' => $cron, 'nodes' => $undisturbed, 'killed' => $killed] as $name => $usage) {
+            printf("     %s: %.2f times; %s\n", $name, $usage->seconds / $cron->seconds, array_shift($this->urgent));
+        }
+    }
+
+    /** Returns a second into the next slice, or false if the backlog ends first. */
+    private function awaitSlices(int $count): bool
+    {
+        $target = count($this->nodes->slices()) + $count;
+        $isReached = fn (): bool => count($this->nodes->slices()) >= $target || $this->shop->isSettled();
+        Process::await('slices', $isReached, self::PATIENCE);
+        sleep(1);
+        return !$this->shop->isSettled() && !$this->nodes->areIdle();
+    }
+
+    /** Whether all changes have been made and indexed. */
+    private function isSettled(): bool
+    {
+        return !array_filter($this->urgent, fn (UrgentChanges $changes): bool => !$changes->areDone())
+            && $this->shop->isSettled();
     }
 
     /**
@@ -159,7 +214,7 @@ final class Cost
             $this->tick = null;
             Process::await('cron', function (): bool {
                 $this->shop->cron();
-                return $this->shop->isSettled();
+                return $this->isSettled();
             }, self::PATIENCE);
         });
     }
@@ -168,7 +223,7 @@ final class Cost
     {
         return new Usage($this->shop, $this->purges, function () use ($change): void {
             $change();
-            $isDone = fn (): bool => $this->shop->isSettled() && $this->nodes->areIdle();
+            $isDone = fn (): bool => $this->isSettled() && $this->nodes->areIdle();
             do {
                 Process::await('the nodes', fn (): bool => sleep(1) === 0 && $isDone(), self::PATIENCE);
                 // Only a scheduled run looks for imports, and purges all categories.

@@ -9,6 +9,10 @@ final class Latency
 {
     private const CHANGES = 400;
     private const WRITERS = 8;
+    /** Of cron's median, and of its 95th percentile. */
+    private const MAX_SHARE = 0.15;
+    /** Of the baseline's median. Two measurements of the same version differ by about this much. */
+    private const MAX_REGRESSION = 1.25;
 
     public function __construct(private TestShop $shop, private Nodes $nodes, private PurgeLog $purges)
     {
@@ -19,7 +23,7 @@ final class Latency
         $this->shop->configure(['probe/job/schedule' => '']);
         $this->shop->reset();
         // Prices differ from those of the reset and of earlier checks, so that every write is a change.
-        $price = 200 + time() % 1000 * 2;
+        $price = 200 + time() % 1000 * 3;
         $this->nodes->start();
         $this->nodes->trigger('index_cron', '--wait');
         $search = new SearchEngine($this->shop);
@@ -36,15 +40,31 @@ final class Latency
         printf("idle CPU per minute: %.2f s (two nodes %.2f s, their jobs %.2f s)\n", $nodes + $jobs, $nodes, $jobs);
         $this->nodes->stop();
 
+        $baseline = getenv('BASELINE') ? $this->measureBaseline(getenv('BASELINE'), $price + 2) : INF;
         $nextMinute = time() + 60;
-        $this->measure("Magento's cron", $price + 1, function () use (&$nextMinute): void {
+        $cron = $this->measure("Magento's cron", $price + 1, function () use (&$nextMinute): void {
             if (time() >= $nextMinute) {
                 $nextMinute += 60;
                 $this->shop->cron();
             }
         });
-        echo "targets: median 1 s, p95 3 s, 1.3 search updates per change, idle CPU 2 s\n";
-        return $median <= 1 && $p95 <= 3 && $updates <= 1.3 && $nodes + $jobs <= 2;
+        $share = max($median / $cron[0], $p95 / $cron[1]);
+        printf("delay: %.2f times cron's, at most %.2f\n", $share, self::MAX_SHARE);
+        echo "targets: 1.3 search updates per change, idle CPU 2 s\n";
+        return $share <= self::MAX_SHARE && $median <= self::MAX_REGRESSION * $baseline
+            && $updates <= 1.3 && $nodes + $jobs <= 2;
+    }
+
+    /** Returns the median delay of the version that has this launcher. */
+    private function measureBaseline(string $launcher, int $price): float
+    {
+        [$current, $this->nodes] = [$this->nodes, new Nodes($launcher)];
+        $this->nodes->start();
+        $this->nodes->trigger('index_cron', '--wait');
+        [$median] = $this->measure('baseline', $price, static fn () => null);
+        $this->nodes->stop();
+        $this->nodes = $current;
+        return $median;
     }
 
     /** @return array{float, float} the median and the 95th percentile in seconds */

@@ -73,8 +73,14 @@ final class Nodes
     /** The number of index_cron runs that have started so far. */
     public function runs(): int
     {
-        $logs = implode('', array_map('file_get_contents', glob(TestShop::WORK . '/web?.log')));
-        return preg_match_all('/lock-won.* indexer=index_cron /', $logs);
+        return preg_match_all('/lock-won.* indexer=index_cron /', self::logs());
+    }
+
+    /** @return list<int> the sizes of the slices that have ended so far */
+    public function slices(): array
+    {
+        preg_match_all('/slice \d+: (\d+) indexed/', self::logs(), $sizes);
+        return array_map('intval', $sizes[1]);
     }
 
     public function areIdle(): bool
@@ -87,6 +93,11 @@ final class Nodes
     {
         $times = array_map(fn (Process $node): array => $node->cpuSeconds(), $this->running);
         return [array_sum(array_column($times, 0)), array_sum(array_column($times, 1))];
+    }
+
+    private static function logs(): string
+    {
+        return implode('', array_map('file_get_contents', glob(TestShop::WORK . '/web?.log')));
     }
 
     private function redis(string ...$command): string

@@ -43,6 +43,14 @@ final class SearchEngine
         return $this->request('POST', "$this->indexes/_count", $query)['count'];
     }
 
+    /** @return array<string, mixed> the price fields of a product in the first store, without waiting for a refresh */
+    public function prices(int $product): array
+    {
+        $index = str_replace('*', '1', $this->indexes);
+        $found = $this->request('POST', "$index/_mget?_source_includes=price_*", ['ids' => ["$product"]]);
+        return $found['docs'][0]['_source'] ?? [];
+    }
+
     /** @return list<string> a line for each field of each document, in the form of TestShop::indexRows() */
     public function rows(): array
     {

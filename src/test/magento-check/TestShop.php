@@ -188,7 +188,7 @@ final class TestShop
         $views = $this->sql("SELECT view_id, version_id FROM {mview_state} WHERE mode = 'enabled'
             AND view_id NOT IN (SELECT indexer_id FROM {indexer_state} WHERE status = 'suspended')");
         foreach ($views as ['view_id' => $view, 'version_id' => $version]) {
-            if ($this->sql('SELECT 1 FROM {' . $view . '_cl} WHERE version_id > ' . (int) $version)) {
+            if ($this->sql('SELECT 1 FROM {' . $view . '_cl} WHERE version_id > ' . (int) $version . ' LIMIT 1')) {
                 return false;
             }
         }

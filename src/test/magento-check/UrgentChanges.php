@@ -1,0 +1,46 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check;
+
+/** Measures how long a price change and a stock change wait behind a backlog. */
+final class UrgentChanges
+{
+    private const TARGET = 10;
+
+    private string $log;
+    private Process $process;
+
+    /** Starts to make changes, to the products from this one on. */
+    public function __construct(private PurgeLog $purges, int $firstProduct)
+    {
+        $this->log = "urgent-$firstProduct";
+        $this->process = new Process($this->log, PHP_BINARY, __DIR__ . '/urgent.php', "$firstProduct");
+    }
+
+    public function areDone(): bool
+    {
+        return !$this->process->isRunning();
+    }
+
+    public function __toString(): string
+    {
+        $prices = $stocks = [];
+        foreach (file(TestShop::WORK . "/$this->log") as $line) {
+            $times = json_decode($line, true, flags: JSON_THROW_ON_ERROR);
+            $purged = $this->purges->since($times['committed'])["cat_p_{$times['product']}"] ?? INF;
+            $prices[] = max($times['price'], $purged) - $times['committed'];
+            $stocks[] = $times['stock'] - $times['committed'];
+        }
+        $format = '%d changes: a price in search and purged after %s, stock indexed after %s; target %d s';
+        return sprintf($format, count($prices), self::spread($prices), self::spread($stocks), self::TARGET);
+    }
+
+    /** @param non-empty-list<float> $delays */
+    private static function spread(array $delays): string
+    {
+        sort($delays);
+        return sprintf('%.1f s (at most %.1f s)', $delays[intdiv(count($delays), 2)], end($delays));
+    }
+}
