@@ -10,7 +10,7 @@ import { runsTable } from "./runstable.js";
 import { scheduleText } from "./schedule.js";
 import { canTrigger, isDisabled, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
 import { judged } from "./judge.js";
-import { revoked, whySkipped } from "./words.js";
+import { backlog, revoked, whySkipped } from "./words.js";
 import { ago, at, dateAndTime, left, length, local, moment } from "./times.js";
 
 const NOT_STARTABLE = "refused, because no live node can start this job";
@@ -153,6 +153,7 @@ const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", reindexes: "R
 function extras(indexer) {
   const all = { ...indexer.lock };
   if (String(all.reindexes) === indexer.id) delete all.reindexes;
+  if (Number.isFinite(all.backlog)) all.backlog = backlog(all);
   return Object.entries(EXTRAS).filter(([field]) => all[field] !== null && all[field] !== undefined && String(all[field]) !== "")
     .map(([field, name]) => [name, field.endsWith("At") ? dateAndTime(at(all[field])) : local(Array.isArray(all[field]) ? all[field].join(", ") : all[field])]);
 }

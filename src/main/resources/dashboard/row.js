@@ -5,7 +5,7 @@ import { jobLink } from "./links.js";
 import { nextText, scheduleText } from "./schedule.js";
 import { canTrigger, isDisabled, state, stateWords } from "./state.js";
 import { strip } from "./marks.js";
-import { outcome } from "./words.js";
+import { backlog, outcome } from "./words.js";
 
 export class Row {
   #drawn = {};
@@ -61,8 +61,7 @@ export class Row {
     mark(this.badge, "data-state", present);
     const [badge, sub] = stateWords(indexer, model, now);
     say(this.badge, badge);
-    const backlog = indexer.lock?.backlog;
-    say(this.sub, [sub, Number.isFinite(backlog) && `backlog ${backlog}`].filter(Boolean).join(" · "));
+    say(this.sub, [sub, Number.isFinite(indexer.lock?.backlog) && `backlog ${backlog(indexer.lock)}`].filter(Boolean).join(" · "));
     // The list of problems has the details, so the row only names their kinds.
     const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
     if (isDisabled(indexer) && present !== "disabled") tags.unshift("disabled");

@@ -46,6 +46,15 @@ export function skipShort(skip) {
   return revoked(skip.holderOwner) ? "lock revoked" : "held by an external program";
 }
 
+/**
+ * A view's pending changes, with the time that they will take if that is known.
+ * @param {{backlog: number, backlogEstimateMs?: number}} job
+ * @returns {string}
+ */
+export function backlog(job) {
+  return job.backlog + (Number.isFinite(job.backlogEstimateMs) ? `, about ${left(job.backlogEstimateMs)} left` : "");
+}
+
 /** What a run's end is called, and how that was judged. */
 export function outcome(run) {
   if (isCancelled(run)) {

@@ -209,6 +209,7 @@ JobInfo:
     enabled: { type: boolean, description: A disabled job has no next times. }
     description: { type: [string, "null"], description: Plain text. }
     backlog: { type: integer, format: int64, description: Unprocessed entries in the Magento changelog. }
+    backlogEstimateMs: { type: integer, format: int64, description: The time that the backlog will take. Present while slices complete. }
     backlogFaults: { type: array, items: { type: string } }
 
 LocalJob:

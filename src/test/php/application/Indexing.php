@@ -31,8 +31,8 @@ final class Indexing
     private const SEARCH = 'catalogsearch_fulltext';
     private const BATCH_SIZE = 1000;
 
-    /** @var array<string, int> by view, the version that its state object holds */
-    private array $loadedVersions = [];
+    /** @var array<string, object> by view, its state object */
+    private array $states = [];
     public readonly ProductCategoryList $categories;
     public readonly Stub $ruleGroups;
     public readonly IndexBuilder $rules;
@@ -86,10 +86,8 @@ final class Indexing
             getId: $id,
             isEnabled: fn () => $column('mode') === 'enabled',
             isIdle: fn () => $column('status') === 'idle',
-            getState: new Stub(
-                loadByView: new Stub(getVersionId: fn () => $this->loadedVersions[$id] = (int) $column('version_id')),
-                getVersionId: fn () => $this->loadedVersions[$id],
-            ),
+            getState: fn () => $this->states[$id] ??= new ViewState($this->storage, $id),
+            setState: fn ($state) => $this->states[$id] = $state,
             getChangelog: new Stub(
                 getName: "{$id}_cl",
                 getColumnName: 'entity_id',
@@ -148,15 +146,18 @@ final class Indexing
                 $this->storage->fault($id);
             });
         } finally {
-            $this->setView($view, "status = 'idle'");
+            $this->setView($view, "status = IF(status = 'suspended', status, 'idle')");
         }
-        $this->setView($view, "version_id = $head");
-        $this->loadedVersions[$id] = $head;
+        $view->getState()->loadByView($id)->setVersionId($head)->save();
         $this->storage->fault("after-$id");
     }
 
     private static function batches(object $walker, Stub $log, int $from, int $head): iterable
     {
+        if (Storage::setting('reads-changelog') === $log->getName()) {
+            yield $log->getList($from, $head); // Like a feed of Magento_DataExporter.
+            return;
+        }
         if (Storage::setting('walker') !== '') {
             // A faulty view asks for one batch of versions, and then stores the last version.
             $to = Storage::setting('view-asks-for-one-batch') === '' ? $head : $from + self::BATCH_SIZE;
@@ -171,7 +172,7 @@ final class Indexing
 
     public function clean(Stub $view): void
     {
-        $version = $view->getState()->loadByView()->getVersionId();
+        $version = $view->getState()->loadByView($view->getId())->getVersionId();
         $this->storage->query("DELETE FROM m2_{$view->getId()}_cl WHERE version_id < $version");
     }
 

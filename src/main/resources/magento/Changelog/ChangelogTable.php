@@ -4,7 +4,9 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Changelog;
 
+use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Shop\Database;
+use IndexerCoordinator\Cron\Slice\Slice;
 use Magento\Framework\Mview\ViewInterface;
 
 /** The rows of a view's changelog. No statement here waits for an uncommitted row, or makes a writer wait. */
@@ -15,11 +17,13 @@ final class ChangelogTable
 
     public readonly string $name;
     private string $column;
+    private OwnRows $ownRows;
 
     public function __construct(private Database $database, ViewInterface $view)
     {
         $this->name = $view->getChangelog()->getName();
         $this->column = $view->getChangelog()->getColumnName();
+        $this->ownRows = new OwnRows($database, $this->name);
     }
 
     public function exists(): bool
@@ -45,6 +49,71 @@ final class ChangelogTable
         );
     }
 
+    /** The number of entities in the rows after a version. */
+    public function count(int $after): int
+    {
+        $sql = "SELECT COUNT(DISTINCT $this->column) FROM {{$this->name}} WHERE version_id > $after";
+        return $this->database->ids($sql)[0];
+    }
+
+    /**
+     * Reads less than entities() if there is a backlog.
+     *
+     * @param list<int> $entities
+     * @return list<int> those of them that have a row after the version
+     */
+    public function among(array $entities, int $after, int $except = 0): array
+    {
+        if (count($entities) > self::READ_BATCH) {
+            return Ids::common($this->entities($after, except: $except), $entities);
+        }
+        $sql = "SELECT DISTINCT $this->column FROM {{$this->name}}"
+            . " WHERE version_id > $after AND version_id <> $except AND $this->column IN (?)";
+        return $entities ? $this->database->ids($sql, $entities) : [];
+    }
+
+    /** @param list<int> $entities the slice has those of them that have a row after the version */
+    public function slice(array $entities, int $after): Slice
+    {
+        [$found, $versions] = [[], new VersionSet()];
+        do {
+            $rows = $this->page("version_id > $after AND $this->column IN (?)", 'ASC', self::READ_BATCH, $entities);
+            array_map($versions->append(...), array_keys($rows));
+            $found += array_flip($rows);
+            $after = array_key_last($rows);
+        } while (count($rows) === self::READ_BATCH);
+        return new Slice(array_keys($found), $versions);
+    }
+
+    /** @return list<int> the entities of the first rows after a version */
+    public function oldest(int $after, int $count): array
+    {
+        return $this->firstEntities($count, 'ASC', fn (?int $last): string => 'version_id > ' . ($last ?? $after));
+    }
+
+    /** @return list<int> the entities of the last rows after a version, except for the rows that we have queued */
+    public function newest(int $after, int $count): array
+    {
+        $new = "version_id > $after AND {$this->ownRows->exclusion()}";
+        $condition = fn (?int $last): string => $last === null ? $new : "$new AND version_id < $last";
+        return $this->firstEntities($count, 'DESC', $condition);
+    }
+
+    /** The highest version that the view may have once these rows are indexed. No other row lies in between. */
+    public function versionAfter(int $version, VersionSet $rows): int
+    {
+        foreach ($rows->batchesBelow(PHP_INT_MAX, self::READ_BATCH) as $batch) {
+            $next = array_keys($this->page("version_id > $version", 'ASC', count($batch)));
+            foreach ($batch as $index => $indexed) {
+                if (($next[$index] ?? null) !== $indexed) {
+                    return $version;
+                }
+                $version = $indexed;
+            }
+        }
+        return $version;
+    }
+
     /** The committed rows after one version, up to and including another. */
     public function versions(int $after, int $upTo = PHP_INT_MAX, int $except = 0): VersionSet
     {
@@ -65,27 +134,34 @@ final class ChangelogTable
     public function append(array $entities): void
     {
         $row = fn (int $id): array => [$this->column => $id];
-        for ($start = 0; $start < count($entities); $start += self::READ_BATCH) {
-            $this->database->insert($this->name, array_map($row, array_slice($entities, $start, self::READ_BATCH)));
-        }
+        $this->ownRows->write($this, count($entities), function () use ($entities, $row): void {
+            for ($start = 0; $start < count($entities); $start += self::READ_BATCH) {
+                $batch = array_slice($entities, $start, self::READ_BATCH);
+                $this->database->insert($this->name, array_map($row, $batch));
+            }
+        });
     }
 
     /** Gives rows new versions at the end of the changelog. Further columns, such as a store id, keep their values. */
     public function moveToEnd(VersionSet $versions): void
     {
-        foreach ($versions->batchesBelow(PHP_INT_MAX, self::WRITE_BATCH) as $batch) {
-            // INSERT ... SELECT would lock the table's auto-increment counter.
-            $rows = $this->database->rows("SELECT * FROM {{$this->name}} WHERE version_id IN (?)", $batch);
-            $copies = array_map(fn (array $row): array => array_diff_key($row, ['version_id' => true]), $rows);
-            $this->database->insert($this->name, $copies);
-            $this->delete($batch);
-        }
+        $this->ownRows->write($this, $versions->count(), function () use ($versions): void {
+            foreach ($versions->batchesBelow(PHP_INT_MAX, self::WRITE_BATCH) as $batch) {
+                // INSERT ... SELECT would lock the table's auto-increment counter.
+                $rows = $this->database->rows("SELECT * FROM {{$this->name}} WHERE version_id IN (?)", $batch);
+                $copies = array_map(fn (array $row): array => array_diff_key($row, ['version_id' => true]), $rows);
+                $this->database->insert($this->name, $copies);
+                $this->delete($batch);
+            }
+        });
     }
 
-    public function deleteBelow(int $limit, VersionSet $versions): void
+    public function deleteBelow(int $limit, VersionSet $versions, int $except): void
     {
         foreach ($versions->batchesBelow($limit, self::WRITE_BATCH) as $batch) {
-            $this->delete($batch);
+            if ($batch = Ids::without($batch, [$except])) {
+                $this->delete($batch);
+            }
         }
     }
 
@@ -98,5 +174,35 @@ final class ChangelogTable
             "DELETE log FROM ($list) AS done"
                 . " STRAIGHT_JOIN {{$this->name}} AS log FORCE INDEX (PRIMARY) ON log.version_id = done.id"
         );
+    }
+
+    /**
+     * @param callable(?int): string $condition selects the rows that follow the last version read, if there is one
+     * @return list<int>
+     */
+    private function firstEntities(int $count, string $order, callable $condition): array
+    {
+        [$found, $last] = [[], null];
+        // An entity can have any number of rows.
+        for ($size = $count; count($found) < $count; $size = min(4 * $size, self::READ_BATCH)) {
+            $rows = $this->page($condition($last), $order, $size);
+            $found += array_flip($rows);
+            $last = array_key_last($rows);
+            if (count($rows) < $size) {
+                break;
+            }
+        }
+        return array_slice(array_keys($found), 0, $count);
+    }
+
+    /**
+     * @param list<int> $ids replace the ? in the condition
+     * @return array<int, int> the entity by version
+     */
+    private function page(string $condition, string $order, int $size, array $ids = []): array
+    {
+        $sql = "SELECT version_id, $this->column AS entity FROM {{$this->name}}"
+            . " WHERE $condition ORDER BY version_id $order LIMIT $size";
+        return array_map('intval', array_column($this->database->rows($sql, $ids), 'entity', 'version_id'));
     }
 }

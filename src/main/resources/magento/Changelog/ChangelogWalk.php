@@ -6,6 +6,8 @@ namespace IndexerCoordinator\Cron\Changelog;
 
 use Generator;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\LimitedState;
+use IndexerCoordinator\Cron\Slice\Slice;
 use Magento\Framework\Mview\ConfigInterface as ViewConfig;
 use Magento\Framework\Mview\View\ChangelogBatchWalker;
 use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsContext;
@@ -14,6 +16,7 @@ use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsFetcherInterface;
 use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsSelectBuilder;
 use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsSelectBuilderInterface;
 use Magento\Framework\Mview\View\ChangelogBatchWalkerInterface;
+use Magento\Framework\Mview\ViewInterface;
 use RuntimeException;
 
 /**
@@ -25,11 +28,14 @@ final class ChangelogWalk
     /** The update in progress. Static, because Magento creates the walkers. */
     public static ?self $current = null;
 
+    private static bool $isInstalled = false;
+
     /** @var list<int>|null */
     private ?array $ids = null;
     private bool $complete = false;
 
-    public function __construct(public readonly ChangelogTable $log, private int $from)
+    /** @param Slice|null $slice null for all pending changes */
+    public function __construct(public readonly ChangelogTable $log, private int $from, private ?Slice $slice)
     {
     }
 
@@ -54,6 +60,13 @@ final class ChangelogWalk
         };
         $walker::$original = $original;
         $shop->objects->configure(['preferences' => [ChangelogBatchWalker::class => $walker::class]]);
+        self::$isInstalled = true;
+    }
+
+    /** Whether the view gets its ids from this class. */
+    public static function serves(Shop $shop, string $view): bool
+    {
+        return self::$isInstalled && self::walkerOf($shop, $view) === ChangelogBatchWalker::class;
     }
 
     /** @return list<string> the indexer views whose walker an extension has set, replaced or intercepted */
@@ -61,7 +74,7 @@ final class ChangelogWalk
     {
         $views = [];
         foreach (array_unique(array_column($shop->indexers(), 'view_id')) as $view) {
-            $class = ltrim($shop->objects->get(ViewConfig::class)->getView($view)['walker'] ?? '', '\\');
+            $class = self::walkerOf($shop, $view);
             // Magento 2.4.6 spells the name differently.
             $customized = strcasecmp($class, ChangelogBatchWalker::class) === 0
                 ? self::isCustomized($shop->objects->create($class))
@@ -71,6 +84,11 @@ final class ChangelogWalk
             }
         }
         return $views;
+    }
+
+    private static function walkerOf(Shop $shop, string $view): string
+    {
+        return ltrim($shop->objects->get(ViewConfig::class)->getView($view)['walker'] ?? '', '\\');
     }
 
     /** A plugin shows as a generated subclass. */
@@ -91,7 +109,7 @@ final class ChangelogWalk
     public function batches(int $size): Generator
     {
         $process = getmypid();
-        $this->ids ??= $this->log->entities($this->from);
+        $this->ids ??= $this->slice->entities ?? $this->log->entities($this->from);
         for ($start = 0; !$this->complete && $start < count($this->ids); $start += $size) {
             yield array_map('strval', array_slice($this->ids, $start, $size));
             if (getmypid() !== $process) {
@@ -101,11 +119,48 @@ final class ChangelogWalk
         $this->complete = true;
     }
 
-    /** @return list<int> the entities that the view has indexed on its way to this version */
-    public function indexed(int $to): array
+    public function wasUsed(): bool
+    {
+        return $this->ids !== null;
+    }
+
+    public function hasIndexedSlice(): bool
+    {
+        return $this->slice !== null && $this->complete;
+    }
+
+    /**
+     * Runs the view's update. After a slice, the view's version stays below every row that is not in it.
+     *
+     * @param callable(): void $update
+     */
+    public function limitVersion(ViewInterface $view, callable $update): void
+    {
+        if ($this->slice === null) {
+            $update();
+            return;
+        }
+        $state = $view->getState();
+        $view->setState(new LimitedState($state, fn (int $stored, int $requested): int => match (true) {
+            $this->ids === null => $requested, // The view has read the changelog itself.
+            !$this->complete || $stored !== $this->from => $stored, // A rebuild may have moved it.
+            default => $this->log->versionAfter($this->from, $this->slice->rows),
+        }));
+        try {
+            $update();
+        } finally {
+            $view->setState($state);
+        }
+    }
+
+    /** @return list<int>|null the entities that the view has indexed up to this version; null if it was skipped */
+    public function indexed(int $to): ?array
     {
         if ($this->ids !== null && !$this->complete) {
-            throw new RuntimeException('The view advanced although it had not indexed all of its changes.');
+            throw new RuntimeException('The view has stopped before it had indexed all of its changes.');
+        }
+        if ($to <= $this->from && !$this->hasIndexedSlice()) {
+            return null;
         }
         return $this->ids ?? $this->log->entities($this->from, $to);
     }

@@ -32,6 +32,12 @@ final class VersionSet
         return $this->ranges;
     }
 
+    public function count(): int
+    {
+        $size = fn (array $range): int => intdiv($range[1] - $range[0], $range[2]) + 1;
+        return array_sum(array_map($size, $this->ranges));
+    }
+
     public function contains(int $version): bool
     {
         foreach ($this->ranges as [$first, $last, $step]) {

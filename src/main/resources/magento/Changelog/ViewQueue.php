@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Changelog;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Shop\Database;
+use IndexerCoordinator\Cron\Slice\Slice;
 use Magento\Framework\Mview\ViewInterface;
 
 /**
@@ -20,6 +21,8 @@ final class ViewQueue
     public readonly string $id;
     public readonly ChangelogTable $log;
     public readonly ViewRecord $record;
+    /** @var list<int> the pending entities that this run has counted as requeued */
+    private array $requeued = [];
 
     public function __construct(Database $database, public readonly ViewInterface $view)
     {
@@ -40,11 +43,20 @@ final class ViewQueue
         return $this->log->entities(0, $upTo, except: $this->record->processed);
     }
 
+    /**
+     * @param list<int> $entities
+     * @return list<int> those of them that are not known to be indexed
+     */
+    public function unprocessedAmong(array $entities): array
+    {
+        return $this->log->among($entities, 0, except: $this->record->processed);
+    }
+
     /** @param list<int> $entities */
     public function requeue(array $entities): void
     {
         // Rows up to the view's version do not count as pending, because a rebuild may have covered them.
-        $this->countAsRequeued($entities, $this->log->entities($this->reloadVersion()));
+        $this->countAsRequeued($entities, $this->reloadVersion());
         $this->log->append($entities);
     }
 
@@ -56,7 +68,7 @@ final class ViewQueue
             return 0;
         }
         $late = $this->unprocessed($version);
-        $this->countAsRequeued($late, $this->log->entities($version));
+        $this->countAsRequeued($late, $version);
         $this->log->moveToEnd($rows);
         return count($late);
     }
@@ -64,14 +76,23 @@ final class ViewQueue
     /** Removes rows that are known to be indexed. Rows beyond the view's version stay pending. */
     public function acknowledge(VersionSet $rows, int $version): void
     {
-        if ($this->record->processed > 0 && $this->record->processed < $version) {
-            $this->log->delete([$this->record->processed]);
-        }
-        if ($rows->contains($version)) {
-            $this->record->processed = $version;
-        }
-        $this->record->save();
-        $this->log->deleteBelow($version, $rows);
+        $this->remove($rows, $version, below: $version);
+    }
+
+    /** Removes the rows of an update that has indexed all pending changes. */
+    public function acknowledgeAll(VersionSet $rows, int $version): void
+    {
+        [$this->record->requeued, $this->requeued] = [0, []];
+        $this->acknowledge($rows, $version);
+    }
+
+    /** Removes the rows of a slice, wherever they are. The other rows keep their versions. */
+    public function acknowledgeSlice(Slice $slice, int $version): void
+    {
+        $pending = Ids::without($this->requeued, $slice->entities);
+        $this->record->requeued = max(0, $this->record->requeued - count($this->requeued) + count($pending));
+        $this->requeued = $pending;
+        $this->remove($slice->rows, $version, below: PHP_INT_MAX);
     }
 
     /** Makes all remaining rows after the given version count as unprocessed. */
@@ -83,15 +104,28 @@ final class ViewQueue
         }
     }
 
+    private function remove(VersionSet $rows, int $version, int $below): void
+    {
+        if ($this->record->processed > 0 && $this->record->processed < $version) {
+            $this->log->delete([$this->record->processed]);
+        }
+        if ($rows->contains($version)) {
+            $this->record->processed = $version;
+        }
+        $this->record->save();
+        $this->log->deleteBelow($below, $rows, except: $version);
+    }
+
     /**
      * Stored before the rows are written, so that they cannot count towards whenBehind even if the run is killed.
      *
      * @param list<int> $entities
-     * @param list<int> $pending
      */
-    private function countAsRequeued(array $entities, array $pending): void
+    private function countAsRequeued(array $entities, int $version): void
     {
-        $this->record->requeued += count(Ids::without($entities, $pending));
+        $added = Ids::without($entities, $this->log->among($entities, $version));
+        $this->requeued = [...$this->requeued, ...$added];
+        $this->record->requeued += count($added);
         $this->record->save();
     }
 }

@@ -26,6 +26,9 @@ final class ViewRecord
     /** For SoldOutProducts: when the stock index was last rebuilt. Version 0.5 drops this field, as it should. */
     public ?string $soldOutSince = null;
 
+    /** Whether its last update ignored our walker, as the feeds of Magento_DataExporter do. */
+    public bool $ignoresWalker = false;
+
     /** @var array<string, mixed> */
     private array $stored;
 
@@ -34,7 +37,7 @@ final class ViewRecord
     {
         $this->processed = $version;
         $this->stored = $database->flag("view_$view");
-        foreach (array_intersect_key($this->stored, $this->fields() + ['soldOutSince' => null]) as $field => $value) {
+        foreach (array_intersect_key($this->stored, $this->fields() + $this->optional()) as $field => $value) {
             $this->$field = $value;
         }
         $this->save();
@@ -58,6 +61,12 @@ final class ViewRecord
             'stamp' => $this->stamp,
             'postponedSince' => $this->postponedSince,
             'lastingError' => $this->lastingError,
-        ] + ($this->soldOutSince === null ? [] : ['soldOutSince' => $this->soldOutSince]);
+        ] + array_filter($this->optional(), fn (mixed $value): bool => $value !== null && $value !== false);
+    }
+
+    /** @return array<string, mixed> the fields that are stored only if they are set */
+    private function optional(): array
+    {
+        return ['soldOutSince' => $this->soldOutSince, 'ignoresWalker' => $this->ignoresWalker];
     }
 }

@@ -21,13 +21,16 @@ final class PredictedTags
     {
     }
 
-    /** @return list<string> a superset of the tags that an update from this version purges */
-    public function of(ViewQueue $queue, int $from): array
+    /**
+     * @param list<int>|null $slice the entities of the update, unless it takes all pending ones
+     * @return list<string> a superset of the tags that an update from this version purges
+     */
+    public function of(ViewQueue $queue, int $from, ?array $slice): array
     {
         if (!in_array($queue->id, self::VIEWS, true)) {
             return [];
         }
-        $changed = $queue->log->entities($from, limit: self::MAX_CHANGES + 1);
+        $changed = $slice ?? $queue->log->entities($from, limit: self::MAX_CHANGES + 1);
         if (count($changed) > self::MAX_CHANGES) {
             $categories = $this->database->ids('SELECT entity_id FROM {catalog_category_entity}');
             return [CachePurger::ALL_PRODUCTS, ...array_map(fn (int $id): string => "cat_c_$id", $categories)];

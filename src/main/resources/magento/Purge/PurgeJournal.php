@@ -8,6 +8,7 @@ use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\WalkerTables;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\Slices;
 use IndexerCoordinator\Cron\View\ViewDependencies;
 use Throwable;
 
@@ -40,8 +41,12 @@ final class PurgeJournal
      * @param array<string, ViewQueue> $queues in the order of their updates
      * @param bool $scheduled whether this run purges category tags even if that was done within the last minute
      */
-    public function __construct(private Shop $shop, private array $queues, private bool $scheduled)
-    {
+    public function __construct(
+        private Shop $shop,
+        private array $queues,
+        private Slices $slices,
+        private bool $scheduled
+    ) {
         $this->purger = new CachePurger($shop);
         $this->products = new Products($shop->database);
         $previous = PurgeRecord::load($shop->database);
@@ -58,30 +63,33 @@ final class PurgeJournal
         if ($this->interrupted === null) {
             return;
         }
-        [$view, $version] = [$this->interrupted->view, $this->interrupted->version];
+        ['view' => $view, 'version' => $version, 'slice' => $slice] = (array) $this->interrupted;
         echo "$view: resuming an interrupted update\n";
         $predicted = [];
         $queue = $this->queues[$view] ?? null;
         if ($queue?->log->exists()) {
             // The update may have included changes that arrived after its tags were predicted.
-            $predicted = (new PredictedTags($this->shop->database))->of($queue, $version);
+            $predicted = (new PredictedTags($this->shop->database))->of($queue, $version, $slice);
             $queue->repeatAfter($version);
-            $dependencies->interrupted($queue, $version);
+            $dependencies->interrupted($queue, $version, $slice);
         }
         $this->walkerTables->dropExcept($view, $this->interrupted->tables);
         $this->shop->resetView($view);
         $this->abort([...$this->tags, ...$predicted]);
         // The same view may kill this run too, before it reaches close().
-        $this->purgeEarly(withCategories: $this->categoriesAreDue());
+        $this->purgeEarly(withCategories: $this->scheduled || $this->categoriesAreDue());
     }
 
-    /** @param list<string> $predicted tags to purge if the update is interrupted */
-    public function begin(string $view, int $version, array $predicted): void
+    /**
+     * @param list<int>|null $slice the entities of the update, unless it takes all pending ones
+     * @param list<string> $predicted tags to purge if the update is interrupted
+     */
+    public function begin(string $view, int $version, ?array $slice, array $predicted): void
     {
         if ($this->shop->now() - $this->purgedAt > self::SHORT_RUN && $this->unpurged) {
             $this->purgeEarly(held: $this->tagsAwaiting($view));
         }
-        $update = new StartedUpdate($view, $version, $this->walkerTables->of($view));
+        $update = new StartedUpdate($view, $version, $this->walkerTables->of($view), $slice);
         $this->save([...$this->tags, ...$predicted], $update);
         $this->purger->defer();
     }
@@ -123,26 +131,45 @@ final class PurgeJournal
         $this->unpurged = array_intersect($tags, $held);
         $tags = array_diff($tags, $held);
         $this->purgedAt = $this->shop->now();
-        try {
+        $this->tolerateFailure(function () use ($tags): void {
             $this->purger->purge($tags);
             $this->fresh = [...$this->fresh, ...$tags];
-        } catch (Throwable $error) {
-            // A cache that is down must not stop indexing. close() purges again, and fails the run if it cannot.
-            echo "cannot complete the pending purges yet: {$error->getMessage()}\n";
-        }
+        });
+    }
+
+    /** Purges the products of a slice. Their categories wait for their minute, even in a scheduled run. */
+    public function endSlice(): void
+    {
+        $this->tolerateFailure(fn () => $this->purgePending($this->categoriesAreDue()));
     }
 
     public function close(): void
     {
+        $this->purgePending($this->scheduled || $this->categoriesAreDue());
+    }
+
+    private function purgePending(bool $withCategories): void
+    {
         $categories = preg_grep(self::CATEGORY_TAG, $this->tags);
-        $due = $this->categoriesAreDue();
-        $held = $due ? [] : array_values($categories);
+        $held = $withCategories ? [] : array_values($categories);
+        $this->purgedAt = $this->shop->now();
         $this->purger->purge(array_diff($this->tags, $this->fresh, $held));
-        if ($due && $categories) {
+        if ($withCategories && $categories) {
             $this->categoriesPurgedAt = $this->shop->now();
         }
         if ($held !== $this->tags) {
             $this->save($held);
+        }
+        [$this->tags, $this->fresh, $this->unpurged] = [$held, [], []];
+    }
+
+    /** A cache that is down must not stop indexing. close() purges again, and fails the run if it cannot. */
+    private function tolerateFailure(callable $purge): void
+    {
+        try {
+            $purge();
+        } catch (Throwable $error) {
+            echo "cannot complete the pending purges yet: {$error->getMessage()}\n";
         }
     }
 
@@ -161,7 +188,7 @@ final class PurgeJournal
         $tags = [];
         foreach (array_slice($this->queues, (int) array_search($view, array_keys($this->queues), true)) as $queue) {
             if ($queue->log->exists()) {
-                $tags += array_flip($this->productTags($queue->id, $queue->unprocessed()));
+                $tags += array_flip($this->productTags($queue->id, $this->slices->upcoming($queue)));
             }
         }
         return $tags ? [CachePurger::ALL_PRODUCTS, ...array_keys($tags)] : [];
@@ -182,7 +209,7 @@ final class PurgeJournal
     private function categoriesAreDue(): bool
     {
         // The timestamp may come from a server whose clock is ahead.
-        return $this->scheduled || abs($this->shop->now() - $this->categoriesPurgedAt) >= self::CATEGORY_INTERVAL;
+        return abs($this->shop->now() - $this->categoriesPurgedAt) >= self::CATEGORY_INTERVAL;
     }
 
     /** @param list<string> $tags */

@@ -25,7 +25,7 @@ final class PurgeRecord
     {
         $stored = $database->flag(self::FLAG);
         $update = isset($stored['view'])
-            ? new StartedUpdate($stored['view'], $stored['version'], $stored['tables'] ?? [])
+            ? new StartedUpdate($stored['view'], $stored['version'], $stored['tables'] ?? [], $stored['slice'] ?? null)
             : null;
         return new self($stored['tags'] ?? [], $stored['categoriesPurgedAt'] ?? 0, $update);
     }
@@ -36,6 +36,7 @@ final class PurgeRecord
             ? array_values(array_unique(preg_replace(CachePurger::ONE_PRODUCT, CachePurger::ALL_PRODUCTS, $this->tags)))
             : $this->tags;
         $stored = ['tags' => $tags, 'categoriesPurgedAt' => $this->categoriesPurgedAt];
-        $database->setFlag(self::FLAG, $stored + (array) $this->update);
+        $update = array_filter((array) $this->update, fn (mixed $field): bool => $field !== null);
+        $database->setFlag(self::FLAG, $stored + $update);
     }
 }

@@ -10,11 +10,13 @@ final class StartedUpdate
     /**
      * @param int $version the view's version before the update
      * @param list<string> $tables the walker tables that existed before the update
+     * @param list<int>|null $slice the entities of the update, unless it takes all pending ones
      */
     public function __construct(
         public readonly string $view,
         public readonly int $version,
-        public readonly array $tables
+        public readonly array $tables,
+        public readonly ?array $slice
     ) {
     }
 }

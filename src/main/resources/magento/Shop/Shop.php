@@ -154,7 +154,8 @@ final class Shop
     }
 
     /**
-     * Calls a job as crontab.xml declares it, so that preferences and plugins apply.
+     * Calls a job as crontab.xml declares it, so that preferences and plugins apply. Clear the CatalogCaches first if
+     * it is going to index.
      *
      * @param array<string, object> $arguments replace constructor arguments of the job's class
      */
@@ -164,7 +165,6 @@ final class Shop
         if (!isset($job['instance'], $job['method'])) {
             throw new RuntimeException("The cron job $code has no instance and method in the index group.");
         }
-        CatalogCaches::clear($this->objects);
         $schedule = $this->objects->create(Schedule::class)
             ->setJobCode($code)
             ->setStatus('running')

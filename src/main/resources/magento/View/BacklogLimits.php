@@ -24,7 +24,7 @@ final class BacklogLimits
             // Late and requeued changes can wait for a rebuild that is due anyway, but they never cause one.
             $backlog = $indexer->isInvalid()
                 ? count($queue->unprocessed())
-                : count($queue->log->entities($version)) - $queue->record->requeued;
+                : $queue->log->count($version) - $queue->record->requeued;
             if ($backlog > $this->limits[$id]) {
                 if ($indexer->isValid()) {
                     $this->invalidateWithDependents($id);

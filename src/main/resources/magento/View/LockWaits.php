@@ -52,6 +52,11 @@ final class LockWaits
         }
     }
 
+    public function forgetTimeout(): void
+    {
+        $this->timedOut = false;
+    }
+
     public function isTimeout(Throwable $error): bool
     {
         $timedOut = $this->matches(self::TIMEOUT, $error);

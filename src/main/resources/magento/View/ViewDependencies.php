@@ -86,6 +86,12 @@ final class ViewDependencies
         return $ordered;
     }
 
+    /** @return list<string> */
+    public function sourcesOf(string $view): array
+    {
+        return $this->sources[$view] ?? [];
+    }
+
     /**
      * Must be called before the rows are acknowledged, so that a killed run repeats it.
      *
@@ -193,11 +199,13 @@ final class ViewDependencies
     /**
      * Repeating an update that has failed halfway finds fewer differences, so all of its products are queued. This
      * includes the inventory view, which updates prices and search only for products whose salability it changes.
+     *
+     * @param list<int>|null $slice the entities of the update, unless it took all pending ones
      */
-    public function interrupted(ViewQueue $queue, int $from): void
+    public function interrupted(ViewQueue $queue, int $from, ?array $slice): void
     {
         if (in_array($queue->id, [Products::INVENTORY, Products::CATEGORY_TREE], true)) {
-            $this->requeueAll($queue, $queue->log->entities($from));
+            $this->requeueAll($queue, $slice ?? $queue->log->entities($from));
         }
     }
 
@@ -210,7 +218,7 @@ final class ViewDependencies
                 ? $products
                 : $this->missed($id, $queue->id, $products);
             if ($stale && $dependent->log->exists()) {
-                $dependent->requeue(Ids::without($stale, $dependent->unprocessed()));
+                $dependent->requeue(Ids::without($stale, $dependent->unprocessedAmong($stale)));
             }
         }
     }
@@ -222,15 +230,28 @@ final class ViewDependencies
     private function outdated(ViewQueue $queue, array $indexed): ?array
     {
         $earlier = $queue->record->outdated;
+        $known = $earlier === null ? null : [...$earlier, ...$indexed];
         $waiting = [];
-        foreach (array_intersect_key($this->queues, array_flip($this->sources[$queue->id] ?? [])) as $id => $source) {
+        foreach (array_intersect_key($this->queues, array_flip($this->sourcesOf($queue->id))) as $source) {
             if ($source->record->outdated === null) {
-                return $earlier === null ? null : self::limited([...$earlier, ...$indexed]);
+                return $known === null ? null : self::limited($known);
             }
-            $unprocessed = $source->log->exists() ? $this->products->of($id, $source->unprocessed()) : [];
+            $unprocessed = $source->log->exists() ? $this->unprocessedProducts($source, $known) : [];
             $waiting = [...$waiting, ...$source->record->outdated, ...$unprocessed];
         }
-        return self::limited($earlier === null ? $waiting : Ids::common([...$earlier, ...$indexed], $waiting));
+        return self::limited($known === null ? $waiting : Ids::common($known, $waiting));
+    }
+
+    /**
+     * @param list<int>|null $among if given, other products may be left out, which spares reading a backlog
+     * @return list<int>
+     */
+    private function unprocessedProducts(ViewQueue $source, ?array $among): array
+    {
+        $entities = $among === null || $source->id === Products::CATEGORY_TREE
+            ? $source->unprocessed()
+            : $source->unprocessedAmong($this->products->entitiesIn($source->id, $among));
+        return $this->products->of($source->id, $entities);
     }
 
     /**
@@ -253,9 +274,9 @@ final class ViewDependencies
         $stale = Ids::distinct([...$stale, ...($outdated === null ? $indexed : Ids::common($indexed, $outdated))]);
         if (RebuildCheckpoint::find($this->shop->database, $dependent->id) !== null) {
             // The rebuild will cover the dependent's own rows, although it may have read the source too early.
-            $stale = Ids::distinct([...$stale, ...Ids::common($indexed, $dependent->unprocessed())]);
+            $stale = Ids::distinct([...$stale, ...$dependent->unprocessedAmong($indexed)]);
         } elseif ($stale) {
-            $stale = Ids::without($stale, $dependent->unprocessed());
+            $stale = Ids::without($stale, $dependent->unprocessedAmong($stale));
         }
         if ($stale) {
             $dependent->requeue($stale);

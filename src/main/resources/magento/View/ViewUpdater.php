@@ -12,10 +12,13 @@ use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Rebuild\CompletedRebuilds;
 use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\CatalogCaches;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\Slice;
+use IndexerCoordinator\Cron\Slice\Slices;
 use Throwable;
 
-/** Brings one view up to date with Magento's view job (Processor::updateMview). */
+/** Indexes a view's changes, or a slice of them, with Magento's view job (Processor::updateMview). */
 final class ViewUpdater
 {
     private CompletedRebuilds $rebuilds;
@@ -26,6 +29,7 @@ final class ViewUpdater
         private Shop $shop,
         array $queues,
         private ViewDependencies $dependencies,
+        private Slices $slices,
         private PurgeJournal $journal,
         private BacklogLimits $limits
     ) {
@@ -64,7 +68,8 @@ final class ViewUpdater
         if ($late > 0) {
             printf("%s: %s recovered\n", $queue->id, self::count($late, 'late change'));
         }
-        if ($this->indexPending($queue, $from)) {
+        $slice = $this->slices->of($queue, $from);
+        if ($slice?->entities !== [] && $this->index($queue, $from, $slice)) {
             $checkpoint?->discard();
         }
     }
@@ -89,8 +94,12 @@ final class ViewUpdater
         return $waits;
     }
 
-    /** Returns whether Magento has indexed the changes. */
-    private function indexPending(ViewQueue $queue, int $from): bool
+    /**
+     * Returns whether Magento has indexed the changes.
+     *
+     * @param Slice|null $slice null for all pending changes
+     */
+    private function index(ViewQueue $queue, int $from, ?Slice $slice): bool
     {
         $started = microtime(true);
         // Other views can write to the search index too.
@@ -99,46 +108,51 @@ final class ViewUpdater
             RuleGroupRefill::install($this->shop);
         }
         $this->dependencies->beforeUpdate($queue, $from);
-        $predicted = (new PredictedTags($this->shop->database))->of($queue, $from);
-        $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from);
-        $this->journal->begin($queue->id, $from, $predicted);
+        $predicted = (new PredictedTags($this->shop->database))->of($queue, $from, $slice?->entities);
+        $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
+        $this->journal->begin($queue->id, $from, $slice?->entities, $predicted);
         // The node reads this line and the one with the result (ViewTracker.java).
         echo "$queue->id: updating\n";
         try {
             // Only rows that are committed before Magento reads the changelog are certain to be indexed.
-            $rows = $queue->log->versions($from);
-            $to = $this->runJob($queue, $from);
-            $indexed = $to > $from ? $walk->indexed($to) : [];
-            if ($to > $from) {
+            $rows = $slice->rows ?? $queue->log->versions($from);
+            $to = $this->runJob($queue, $from, $walk);
+            $indexed = $walk->indexed($to);
+            if ($indexed !== null) {
                 // Part of the journaled update, because it compares with what was remembered in memory.
                 $this->dependencies->indexed($queue, $indexed);
             }
         } catch (Throwable $error) {
             // Magento's own reset is lost if it ran inside a transaction that the view left open.
             $this->shop->resetView($queue->id);
-            $this->dependencies->interrupted($queue, $from);
+            $this->dependencies->interrupted($queue, $from, $slice?->entities);
             $this->journal->abort($predicted);
             throw $error;
         } finally {
             ChangelogWalk::$current = null;
         }
-        $this->journal->commit($queue->id, $indexed);
-        if ($to <= $from) {
-            $pending = self::count(count($queue->log->entities($from)), 'change');
+        $this->journal->commit($queue->id, $indexed ?? []);
+        if ($indexed === null) {
+            $pending = self::count($queue->log->count($from), 'change');
             echo "$queue->id: skipped by Magento (suspended or locked), $pending pending\n";
             return false;
         }
-        $queue->record->requeued = 0;
+        $queue->record->ignoresWalker = !$walk->wasUsed() && ChangelogWalk::serves($this->shop, $queue->id);
         $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
         // Printed before the rows are acknowledged, so that a kill cannot leave an update unreported.
         $seconds = microtime(true) - $started;
         printf("%s: %s indexed in %.1f s\n", $queue->id, self::count(count($indexed), 'change'), $seconds);
-        $queue->acknowledge($rows, $to);
+        if ($walk->hasIndexedSlice()) {
+            $queue->acknowledgeSlice($slice, $to);
+        } else {
+            $queue->acknowledgeAll($rows, $to);
+        }
+        $this->slices->indexed($queue, $indexed, $walk->hasIndexedSlice());
         return true;
     }
 
-    /** Returns the version up to which Magento has indexed the view. */
-    private function runJob(ViewQueue $queue, int $from): int
+    /** Returns the version that the update has stored. */
+    private function runJob(ViewQueue $queue, int $from, ChangelogWalk $walk): int
     {
         // A rebuild that starts after this check sees all the rows that the caller is going to acknowledge.
         if ($this->isRebuilding($queue) || $queue->reloadVersion() !== $from) {
@@ -146,7 +160,13 @@ final class ViewUpdater
         }
         SelectedViews::select([$queue->view]);
         $this->jobCalled = true;
-        $this->shop->runJob(Shop::UPDATE_VIEWS, time());
+        $job = fn () => $walk->limitVersion($queue->view, fn () => $this->shop->runJob(Shop::UPDATE_VIEWS, time()));
+        CatalogCaches::clear($this->shop->objects);
+        if ($queue->id === ViewDependencies::SEARCH) {
+            CatalogCaches::keepCategories($this->shop->objects, $job);
+        } else {
+            $job();
+        }
         // Not reloaded, because a rebuild may have moved the stored version by now.
         return (int) $queue->view->getState()->getVersionId();
     }

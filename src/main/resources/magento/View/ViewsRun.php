@@ -12,6 +12,7 @@ use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\Slices;
 use Magento\Framework\Mview\ViewInterface;
 use Throwable;
 
@@ -26,9 +27,13 @@ final class ViewsRun
 
     private const MAX_ERROR_BYTES = 500;
 
+    /** Seconds after which a run with a backlog does the work of the scheduled run that it keeps out. */
+    private const SCHEDULE_INTERVAL = 60;
+
     /** @var array<string, ViewQueue> */
     private array $queues;
     private ViewDependencies $dependencies;
+    private Slices $slices;
     private PurgeJournal $journal;
     private ViewUpdater $updater;
     private LockWaits $waits;
@@ -46,26 +51,49 @@ final class ViewsRun
             SelectedViews::install($shop)
         ));
         $this->queues = $this->dependencies->inOrder();
-        $this->journal = new PurgeJournal($shop, $this->queues, $scheduled);
-        $this->updater = new ViewUpdater($shop, $this->queues, $this->dependencies, $this->journal, $limits);
+        $this->slices = new Slices($shop, $this->queues, $this->dependencies);
+        $this->journal = new PurgeJournal($shop, $this->queues, $this->slices, $scheduled);
+        $this->updater = new ViewUpdater(
+            $shop,
+            $this->queues,
+            $this->dependencies,
+            $this->slices,
+            $this->journal,
+            $limits
+        );
     }
 
     /** Returns whether the run succeeded. */
     public function run(): bool
     {
         $this->journal->recover($this->dependencies);
-        $queued = !$this->scheduled || (new UnloggedChanges($this->shop, $this->dependencies))->queue();
-        $postponed = $this->postponed();
-        $this->updateWithRetries(array_diff_key($this->queues, $postponed));
-        if ($this->scheduled && $postponed) {
-            // Postponed views come last, so that no other view waits for them. Their dependents may follow again.
-            $this->journal->purgeEarly();
-            $this->updateWithRetries($this->queues);
-        }
+        [$queued, $isScheduled, $scheduledAt] = [true, $this->scheduled, $this->shop->now()];
+        do {
+            if ($isScheduled) {
+                $scheduledAt = $this->shop->now();
+                $this->blocked = [];
+                $this->waits->forgetTimeout();
+                $queued = (new UnloggedChanges($this->shop, $this->dependencies))->queue();
+            }
+            $this->slices->begin();
+            $this->updateViews(withPostponed: $isScheduled);
+            $isScheduled = $this->shop->now() - $scheduledAt >= self::SCHEDULE_INTERVAL;
+        } while ($this->slices->end($this->journal->endSlice(...)));
         $this->journal->close();
         $this->updater->callJobAtLeastOnce();
         $cleaned = !$this->scheduled || $this->cleanUp();
         return !$this->reportOverdue() && $queued && $cleaned;
+    }
+
+    private function updateViews(bool $withPostponed): void
+    {
+        $postponed = $this->postponed();
+        $this->updateWithRetries(array_diff_key($this->queues, $postponed));
+        if ($withPostponed && $postponed) {
+            // Postponed views come last, so that no other view waits for them. Their dependents may follow again.
+            $this->journal->purgeEarly();
+            $this->updateWithRetries($this->queues);
+        }
     }
 
     /** The work that only scheduled runs do after the views. Returns whether it succeeded. */

@@ -91,6 +91,11 @@ final class LeasedWork implements Lease.Listener {
         lease.renewNow();
     }
 
+    /** Changes the ledger with the next heartbeat. */
+    void amend(UnaryOperator<Ledger> change) {
+        lease.amend(change);
+    }
+
     Duration remaining() {
         return lease.validUntil().minus(host.clock().now());
     }

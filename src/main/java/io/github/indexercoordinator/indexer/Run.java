@@ -12,13 +12,17 @@ import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.guard.RunProcessIds;
 import io.github.indexercoordinator.guard.UnprovenEndException;
+import io.github.indexercoordinator.lock.AwaitedByRun;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Interruptions;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LedgerMemory;
+import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockTerms;
+import io.github.indexercoordinator.lock.Reservation;
+import io.github.indexercoordinator.lock.SavedProgress;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -72,6 +76,7 @@ final class Run implements Lease.Listener {
     private Promise<Void> delay = Promise.promise();
     private Timers.Timer timeout = () -> {};
     private boolean commandRan;
+    private boolean yielded;
     private boolean finished;
 
     Run(
@@ -94,7 +99,7 @@ final class Run implements Lease.Listener {
         host = new WorkHost(
                 resources.stores(), resources.database(), timers, resources.clock(), resources.random(), context);
         work = new LeasedWork(lockTerms, grant, memory, settings.killGrace(), host, this);
-        output = new RunOutput(start, resources, line -> plan.onOutput(line));
+        output = new RunOutput(start, resources, line -> onOutput(line, context));
         startedAt = resources.clock().now();
     }
 
@@ -248,6 +253,31 @@ final class Run implements Lease.Listener {
                 settings.policy().waitForChildren());
     }
 
+    /** Called on the reader's thread. */
+    private void onOutput(String line, Executor context) {
+        plan.onOutput(line);
+        if (plan.savesProgress(line)) {
+            context.execute(this::progressSaved);
+        }
+    }
+
+    private void progressSaved() {
+        if (stopping()) {
+            return;
+        }
+        work.amend(ledger ->
+                SavedProgress.record(ledger, run(), resources.wallClock().instant()));
+        host.onContext(new LockOperations(resources.stores()).status(Reservation.FLEET))
+                .onSuccess(reservation -> {
+                    if (reservation.holder().isPresent() && !AwaitedByRun.isMarked(memory.ledger()) && !stopping()) {
+                        output.log(Level.INFO).log("stopping for a waiting deployment; the run continues afterwards");
+                        yielded = true;
+                        memory.stopPredicting();
+                        stop(RunOutcome.INTERRUPTED);
+                    }
+                });
+    }
+
     private Future<Void> exited(GuardedProcess.Ending ending) {
         commandRan = true;
         worked = age();
@@ -365,9 +395,7 @@ final class Run implements Lease.Listener {
         RunOutcome outcome = outcome();
         CoordinatorEvent.Released released = events.released(
                 run(), work.stores(), outcome, result, worked, age(), output.tail(outcome), work.killedChildren());
-        String detail = outcome.equals(RunOutcome.FAILED)
-                ? result.flatMap(RunResult::detail).orElse("")
-                : "";
+        String detail = hasYielded() ? Interruptions.YIELDED : released.detail().orElse("");
         long now = resources.wallClock().millis();
         LastRun end = guardFailed ? run().execEnded(outcome, now) : run().ended(outcome, detail, now);
         LastRun ended = outcome.completed() && !outcome.succeeded() ? end.withError(failureReason(outcome)) : end;
@@ -389,9 +417,14 @@ final class Run implements Lease.Listener {
             long now = memory.storeClockMicros(resources.clock().now());
             return Settlement.ofFailure(ended, settings.policy().retries(), memory.ledger(), now);
         }
-        return commandRan && settings.policy().onInterrupt() == OnInterrupt.FAIL
+        return commandRan && !hasYielded() && settings.policy().onInterrupt() == OnInterrupt.FAIL
                 ? Settlement.ofAbandoned(ended)
                 : Settlement.ofHandoff(ended);
+    }
+
+    /** The lease may be lost or revoked while the run is stopping. */
+    private boolean hasYielded() {
+        return yielded && outcome().equals(RunOutcome.INTERRUPTED);
     }
 
     /** A signal takes precedence over the output, which does not explain a kill. */

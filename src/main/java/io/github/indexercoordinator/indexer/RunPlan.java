@@ -15,6 +15,11 @@ public interface RunPlan {
     /** Receives a line of the current command's output. */
     void onOutput(String line);
 
+    /** Whether the command prints this line when it has saved its progress, and can be stopped without a loss. */
+    default boolean savesProgress(String line) {
+        return false;
+    }
+
     /** Returns the next step, after the command has exited by itself and all of its processes are gone. */
     Future<Next> ended(int exitCode);
 

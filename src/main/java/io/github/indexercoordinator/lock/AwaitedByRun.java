@@ -19,7 +19,7 @@ public final class AwaitedByRun {
         return locks.set(job, FIELD, true);
     }
 
-    static boolean isMarked(Ledger ledger) {
+    public static boolean isMarked(Ledger ledger) {
         return ledger.get(FIELD)
                 .filter(mark -> ledger.settledFence() <= mark.fence()
                         || Retry.outstanding(ledger).isPresent())

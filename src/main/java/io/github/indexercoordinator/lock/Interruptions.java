@@ -4,6 +4,9 @@ import io.vertx.core.json.JsonObject;
 
 /** Counts how often a job's pending run has started again after an interruption. Only settling the run resets it. */
 public final class Interruptions {
+    /** The detail of an interrupted run that has saved its progress and made way for a deployment. It is not counted. */
+    public static final String YIELDED = "yielded to a deployment";
+
     private static final LedgerField<Integer> FIELD = new LedgerField<>(
             "interruptions", count -> JsonObject.of("count", count), json -> json.getInteger("count"));
 
@@ -21,7 +24,9 @@ public final class Interruptions {
     static Ledger count(Ledger before, Ledger granted) {
         RunInfo previous = before.last().info();
         boolean repeats =
-                granted.last().info().previousRun().equals(before.last().id()) && previous.countsAsResult();
+                granted.last().info().previousRun().equals(before.last().id())
+                        && previous.countsAsResult()
+                        && !previous.detail().equals(YIELDED);
         return repeats && !before.last().ownerToken().isEmpty()
                 ? granted.with(FIELD, granted.fence(), of(before) + 1)
                 : granted;

@@ -446,6 +446,11 @@ public final class Lease {
         }
     }
 
+    /** Changes the ledger with the next heartbeat. */
+    public void amend(UnaryOperator<Ledger> change) {
+        remember(change.apply(mergedLedger));
+    }
+
     /**
      * Restarts the heartbeats after {@link #stop}, for work that outlasts the run's processes. Does nothing once the lease
      * has ended. If the reason for an earlier loss persists, the next heartbeat reports it again.
@@ -456,7 +461,7 @@ public final class Lease {
         if (clock.now().compareTo(validUntil()) >= 0) {
             return;
         }
-        remember(reason.apply(mergedLedger));
+        amend(reason);
         if (isStopped()) {
             stoppedAt = null;
             lost = false;

@@ -100,7 +100,8 @@ public final class LedgerMemory {
         readAt = readSentAt;
     }
 
-    void stopPredicting() {
+    /** Makes the next race read the stores, because the job is known to be held back. */
+    public void stopPredicting() {
         readAt = null;
     }
 

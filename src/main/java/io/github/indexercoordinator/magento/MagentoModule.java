@@ -11,9 +11,9 @@ import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.magento.watch.BacklogWatch;
-import io.github.indexercoordinator.magento.watch.Backlogs;
 import io.github.indexercoordinator.magento.watch.ChangelogWatch;
 import io.github.indexercoordinator.magento.watch.CronMonitor;
+import io.github.indexercoordinator.magento.watch.ShopBacklogs;
 import io.github.indexercoordinator.magento.watch.ShopHealth;
 import io.github.indexercoordinator.magento.watch.ShopMonitor;
 import io.github.indexercoordinator.magento.watch.ShopReport;
@@ -127,8 +127,8 @@ public final class MagentoModule {
                 .map(mysql -> new MysqlReads(vertx, new StoreAddresses(initial).mysql(mysql, "reads")));
         database = connection.map(reads -> new ShopDatabase(
                 reads::query, reads::change, initial.magento().orElseThrow().tablePrefix()));
-        backlogs = database.map(shop -> new BacklogWatch(
-                () -> readBacklogs(configuration.get().indexers().keySet()), new VertxTimers(vertx)));
+        backlogs = database.map(
+                shop -> new BacklogWatch(new ShopBacklogs(this::jobs, shop, clock), new VertxTimers(vertx)));
     }
 
     private ShopJobs jobs() {
@@ -140,7 +140,7 @@ public final class MagentoModule {
         return database.map(shop -> new ShopIndexes(jobs(), shop));
     }
 
-    /** Starts to read the backlogs once a minute. Only a node needs this. */
+    /** Starts to poll the backlogs. Only a node needs this. */
     public void start() {
         backlogs.ifPresent(BacklogWatch::start);
     }
@@ -173,7 +173,7 @@ public final class MagentoModule {
 
     /** Counts the unprocessed changes of these jobs' views now. Fails if the database is unreachable. */
     public Future<Map<String, ViewBacklog>> readBacklogs(Set<String> names) {
-        return database.map(shop -> new Backlogs(jobs(), shop).of(names))
+        return database.map(shop -> new ShopBacklogs(this::jobs, shop, clock).of(names))
                 .orElseGet(() -> Future.succeededFuture(Map.of()));
     }
 

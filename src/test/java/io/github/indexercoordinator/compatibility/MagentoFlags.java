@@ -45,7 +45,7 @@ record MagentoFlags(ClassLoader release, PhpShop shop) {
         run(KILLED, "UPDATE_VIEWS");
     }
 
-    private void run(int exitCode, String script, String... arguments) throws Exception {
+    void run(int exitCode, String script, String... arguments) throws Exception {
         Class<?> scripts = release.loadClass("io.github.indexercoordinator.magento.plan.PhpScript");
         Field constant = scripts.getField(script);
         Method command = scripts.getDeclaredMethod("command", List.class, Collection.class);

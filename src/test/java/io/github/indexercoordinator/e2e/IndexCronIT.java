@@ -265,6 +265,37 @@ final class IndexCronIT {
     }
 
     @Test
+    void backlogShowsItsProgressAndYieldsToADeployment() throws Exception {
+        shop.set("walker", "standard");
+        shop.set("fault-" + PRICE, "hold");
+        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1001_to_4000".formatted(PRICE));
+        Node node = start("web1");
+        awaitTrace("hold " + PRICE);
+
+        Path done = shop.root().resolve("var/deployed");
+        Files.writeString(shop.root().resolve("deploy"), "until [ -e var/deployed ]; do sleep 0.1; done");
+        try (CoordinatorProcess deploy = command("", "exec --all --wait=2m -- sh deploy")) {
+            eventually(
+                    "the deployment waits",
+                    () -> node.http("GET", "/api/status").body().contains("\"deploymentWaitingOn\":\""));
+            shop.set("release", "now");
+
+            assertThat(node.events().first("released", CRON).getString("outcome"))
+                    .isEqualTo("interrupted");
+            assertThat(shop.trace()).contains("purge cat_p_4000").doesNotContain("index %s 2500".formatted(PRICE));
+            eventually(
+                    "status shows the rest",
+                    () -> node.http("GET", "/api/status").body().contains("\"backlog\":2980"));
+            Files.createFile(done);
+            assertThat(deploy.exitCode()).as(deploy.err()).isZero();
+        }
+
+        awaitTrace("purge cat_p_2500");
+        assertThat(shop.trace().stream().filter(line -> line.startsWith("index ")))
+                .hasSizeLessThanOrEqualTo(3020);
+    }
+
+    @Test
     void rejectedProductIsAProblemThatNamesIt() throws Exception {
         shop.addStorefront();
         shop.set("search", "400 mapper_parsing_exception");

@@ -18,7 +18,7 @@ final class LargeBacklogIT extends PhpScriptFixture {
         memoryLimit = "170M";
         shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq * 3 FROM seq_1_to_1000000".formatted(PRICE));
 
-        assertThat(watchRun()).contains(PRICE + ": 1000000 changes indexed");
+        assertThat(watchRun()).contains(PRICE + ": 20000 changes indexed");
         assertThat(shop.database().ask("SELECT COUNT(*) FROM m2_" + SEARCH + "_cl"))
                 .containsExactly("1000000");
     }

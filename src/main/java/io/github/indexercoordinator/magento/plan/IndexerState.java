@@ -30,7 +30,7 @@ public record IndexerState(String status, String updated) {
         return status.equals("invalid");
     }
 
-    boolean valid() {
+    public boolean valid() {
         return status.equals("valid");
     }
 

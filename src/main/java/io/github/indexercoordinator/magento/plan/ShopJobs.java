@@ -3,7 +3,10 @@ package io.github.indexercoordinator.magento.plan;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -31,6 +34,28 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
     /** The job that replaces Magento's cron group, if there is one. */
     public Optional<IndexerSettings> indexCron() {
         return all().stream().filter(IndexerSettings::updatesViews).findFirst();
+    }
+
+    /** Whether {@link #indexCron} exists, and is neither disabled nor held back by a pause, a deployment or an exec. */
+    public Future<Boolean> updatesAreExpected() {
+        Optional<IndexerSettings> cron = indexCron().filter(job -> job.policy().enabled());
+        if (cron.isEmpty()) {
+            return Future.succeededFuture(false);
+        }
+        Future<Boolean> held = locks.apply(cron.get().id())
+                .map(lock -> lock.remainingPause().isPresent()
+                        || lock.holder()
+                                .filter(holder -> holder.run()
+                                        .filter(run -> run.kind() == RunKind.JOB)
+                                        .isEmpty())
+                                .isPresent());
+        Future<LockStatus> deployment = locks.apply(Deployment.LOCK);
+        Future<LockStatus> reservation = locks.apply(Reservation.FLEET);
+        return Future.all(held, deployment, reservation)
+                .map(all -> !held.result()
+                        && deployment.result().holder().isEmpty()
+                        && reservation.result().holder().isEmpty())
+                .otherwise(false);
     }
 
     /** The view id of each declared indexer. */

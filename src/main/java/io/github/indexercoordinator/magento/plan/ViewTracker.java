@@ -12,13 +12,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds the indexes that {@code index_cron} has updated, from the lines that ViewUpdater.php and ViewsRun.php print. */
+/** Finds the indexes that {@code index_cron} has updated, from the lines that its PHP program prints. */
 final class ViewTracker implements RunPlan {
     private static final Pattern PROGRESS =
             Pattern.compile("([\\w.-]+): (?:(updating)|(\\d+ changes? indexed in .*)|skipped by Magento .*)");
     /** Printed after the purge, by a run that fails only because of a postponed view. */
     private static final Pattern OVERDUE =
             Pattern.compile("[\\w.-]+: error: (not updated|postponed by lock waits) for \\d+ min.*");
+
+    private static final Pattern POSTPONED = Pattern.compile("([\\w.-]+): postponed to the next scheduled run.*");
+    private static final Pattern SLICE = Pattern.compile("slice \\d+: .*; remaining: .*");
 
     private final RunPlan plan;
     private final RunStart run;
@@ -27,6 +30,9 @@ final class ViewTracker implements RunPlan {
 
     private final Set<String> begun = new HashSet<>();
     private final Set<String> completed = new HashSet<>();
+    /** Their dependents wait, because slices may have indexed only a part of their changes. */
+    private final Set<String> postponed = new HashSet<>();
+
     private boolean overdue;
     private boolean purged;
 
@@ -47,6 +53,10 @@ final class ViewTracker implements RunPlan {
         plan.onOutput(line);
         signs.add(line);
         overdue |= OVERDUE.matcher(line).matches();
+        Matcher postponement = POSTPONED.matcher(line);
+        if (postponement.matches()) {
+            postponed.add(postponement.group(1));
+        }
         Matcher progress = PROGRESS.matcher(line);
         if (!progress.matches()) {
             return;
@@ -56,9 +66,15 @@ final class ViewTracker implements RunPlan {
             begun.add(view);
         } else if (progress.group(3) != null) {
             completed.add(view);
+            postponed.remove(view);
         } else {
             begun.remove(view);
         }
+    }
+
+    @Override
+    public boolean savesProgress(String line) {
+        return SLICE.matcher(line).matches();
     }
 
     @Override
@@ -74,7 +90,9 @@ final class ViewTracker implements RunPlan {
         changed.addAll(indexesOf(completed));
         // The run that this one repeats may have died with its node, before it could record its updates.
         Set<String> updated = run.repeats() ? views.keySet() : indexesOf(completed);
-        return Future.succeededFuture(new IndexChanges(changed, Set.of(), updated, purged ? views.keySet() : Set.of()));
+        Set<String> current = new HashSet<>(purged ? views.keySet() : Set.of());
+        current.removeAll(indexesOf(postponed));
+        return Future.succeededFuture(new IndexChanges(changed, Set.of(), updated, current));
     }
 
     private Set<String> indexesOf(Set<String> someViews) {

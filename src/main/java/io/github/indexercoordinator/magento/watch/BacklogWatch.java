@@ -7,53 +7,116 @@ import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the backlogs once a minute, and tells the log what is wrong with a view when that begins and ends. Used from one context, but
- * for what it knows, which may be asked for from any thread.
+ * Reads the backlogs once a minute and after each slice, and logs when a fault of a view begins and ends. Used from one
+ * context, but its results may be read from any thread.
  */
 public final class BacklogWatch {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogWatch.class);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMinutes(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+    private static final int POLLS_PER_MINUTE = 12;
+    private static final int STALL_MINUTES = 10;
 
-    private final Supplier<Future<Map<String, ViewBacklog>>> backlogs;
+    /** What the watch reads from the shop and the lock stores. */
+    public interface Source {
+        /** Never fails. */
+        Future<SliceProgress> slices();
+
+        Future<Backlogs.Reading> backlogs(SliceProgress slices);
+
+        /** Whether {@code index_cron} exists, and no pause or deployment holds it back. Never fails. */
+        Future<Boolean> updatesAreExpected();
+    }
+
+    /** A view with pending changes has had this version for that many minutes. */
+    private record Stall(long version, int minutes) {}
+
+    private final Source source;
     private final Timers timers;
     /** At how many looks in a row a fault was there. */
     private final Map<String, Integer> seen = new ConcurrentHashMap<>();
 
+    private final Map<String, Stall> stalls = new HashMap<>();
+
     private volatile Map<String, ViewBacklog> latest = Map.of();
+    private SliceProgress slices = SliceProgress.NONE;
+    private long polls;
     private Timers.@Nullable Timer next;
     private boolean closed;
 
-    public BacklogWatch(Supplier<Future<Map<String, ViewBacklog>>> backlogs, Timers timers) {
-        this.backlogs = backlogs;
-
+    public BacklogWatch(Source source, Timers timers) {
+        this.source = source;
         this.timers = timers;
     }
 
-    /** Looks now, and from then on. */
+    /** Polls now, and from then on. */
     public void start() {
-        backlogs.get().onComplete(looked -> {
-            if (looked.succeeded()) {
-                latest = Map.copyOf(looked.result());
-                latest.forEach(this::tell);
-            } else {
-                // A number that nobody has read for minutes is worse than none.
-                latest = Map.of();
-                LOG.debug("the changelogs cannot be read: {}", looked.cause().getMessage());
-            }
-            if (!closed) {
-                next = timers.after(BETWEEN_LOOKS, this::start);
-            }
-        });
+        boolean isMinute = polls++ % POLLS_PER_MINUTE == 0;
+        source.slices()
+                .compose(found -> {
+                    boolean changed = !found.equals(slices);
+                    slices = found;
+                    return isMinute || changed ? read(isMinute) : Future.succeededFuture();
+                })
+                .onComplete(polled -> {
+                    if (polled.failed()) {
+                        // An outdated number is worse than none.
+                        latest = Map.of();
+                        stalls.clear();
+                        LOG.debug(
+                                "the changelogs cannot be read: {}",
+                                polled.cause().getMessage());
+                    }
+                    if (!closed) {
+                        next = timers.after(POLL_INTERVAL, this::start);
+                    }
+                });
+    }
+
+    private Future<Void> read(boolean isMinute) {
+        return source.backlogs(slices)
+                .compose(reading -> waitingForUpdate(reading).map(waiting -> {
+                    countStalls(waiting, isMinute);
+                    Map<String, ViewBacklog> backlogs = new HashMap<>(reading.backlogs());
+                    backlogs.replaceAll(this::withStall);
+                    latest = Map.copyOf(backlogs);
+                    if (isMinute) {
+                        backlogs.forEach(this::tell);
+                    }
+                    return null;
+                }));
+    }
+
+    private Future<Map<String, Long>> waitingForUpdate(Backlogs.Reading reading) {
+        return reading.waiting().isEmpty()
+                ? Future.succeededFuture(Map.of())
+                : source.updatesAreExpected().map(expected -> expected ? reading.waiting() : Map.of());
+    }
+
+    /** Every slice and every update moves a view's version. */
+    private void countStalls(Map<String, Long> waiting, boolean isMinute) {
+        stalls.entrySet()
+                .removeIf(stall -> !Long.valueOf(stall.getValue().version()).equals(waiting.get(stall.getKey())));
+        if (isMinute) {
+            waiting.forEach((indexer, version) -> stalls.merge(
+                    indexer, new Stall(version, 0), (known, same) -> new Stall(version, known.minutes() + 1)));
+        }
+    }
+
+    /** Any other fault explains a stall. */
+    private ViewBacklog withStall(String indexer, ViewBacklog backlog) {
+        Stall stall = stalls.get(indexer);
+        boolean stalled = stall != null && stall.minutes() >= STALL_MINUTES;
+        return stalled && backlog.faults().isEmpty() ? backlog.with(Fault.STALLED) : backlog;
     }
 
     private void tell(String indexer, ViewBacklog backlog) {

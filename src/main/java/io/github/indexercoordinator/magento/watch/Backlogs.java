@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Looks into Magento's changelogs. One short question for all views, then one for each that is on schedule, one after the other; no more
@@ -35,13 +37,33 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
     /** A row of {@code mview_state}. */
     private record View(String indexer, String id, IndexerState state, long version) {}
 
+    /**
+     * The backlogs at one time.
+     *
+     * @param waiting by indexer, the version of each view whose changes wait for an update, rather than for a rebuild
+     */
+    public record Reading(Map<String, ViewBacklog> backlogs, Map<String, Long> waiting) {}
+
     /** The backlogs of those of these indexers that are on schedule. Fails when there is no answer. */
-    public Future<Map<String, ViewBacklog>> of(Set<String> indexers) {
+    public Future<Reading> of(Set<String> indexers, SliceProgress slices) {
         Map<String, ViewBacklog> found = new LinkedHashMap<>();
         return views(indexers)
-                .compose(views -> each(views, 0, found))
-                .compose(done -> new StatesInDatabase(database).readIndexers(indexers))
-                .compose(states -> addAbandoned(states, found));
+                .compose(views -> each(views, 0, slices, found)
+                        .compose(done -> new StatesInDatabase(database).readIndexers(indexers))
+                        .compose(states -> addAbandoned(states, found)
+                                .map(all -> new Reading(all, waiting(views, states, all, slices)))));
+    }
+
+    private static Map<String, Long> waiting(
+            List<View> views, Map<String, IndexerState> states, Map<String, ViewBacklog> found, SliceProgress slices) {
+        return views.stream()
+                .filter(view ->
+                        found.getOrDefault(view.indexer(), ViewBacklog.NONE).changes() > 0)
+                .filter(view -> !slices.views().containsKey(view.id()))
+                .filter(view -> !view.state().status().equals("suspended"))
+                .filter(view -> states.getOrDefault(view.indexer(), IndexerState.UNKNOWN)
+                        .valid())
+                .collect(Collectors.toMap(View::indexer, View::version));
     }
 
     /** Magento refuses to rebuild an indexer that is marked as working, whether or not it is on schedule. */
@@ -89,15 +111,17 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
                 });
     }
 
-    private Future<?> each(List<View> views, int index, Map<String, ViewBacklog> found) {
+    private Future<?> each(List<View> views, int index, SliceProgress slices, Map<String, ViewBacklog> found) {
         if (index == views.size()) {
             return Future.succeededFuture();
         }
         View view = views.get(index);
         // A changelog that cannot be read, or that is not there yet, says nothing of the others.
-        return backlog(view)
+        return Optional.ofNullable(slices.views().get(view.id()))
+                .map(Future::succeededFuture)
+                .orElseGet(() -> backlog(view))
                 .map(backlog -> found.put(view.indexer(), backlog))
-                .transform(looked -> each(views, index + 1, found));
+                .transform(looked -> each(views, index + 1, slices, found));
     }
 
     private Future<ViewBacklog> backlog(View view) {

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento.watch;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SavedProgress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,7 +52,12 @@ final class WatchPacing {
         }
         // The recorded end is by another node's clock. This node's observations bound the error.
         long ended = Math.max(lastSeenRunning, Math.min(last.endedAtMillis(), firstSeenEnded));
-        long length = Math.max(0, ended - last.startedAtMillis());
+        // The slices before the last one were work that any run would have had to do.
+        long length = Math.max(
+                0,
+                SavedProgress.of(job.ledger())
+                        .map(slice -> last.endedAtMillis() - slice.toEpochMilli())
+                        .orElse(ended - last.startedAtMillis()));
         long start = Math.max(now, ended + Math.max(REST_FACTOR * length, stalls * STALL_DELAY));
         boolean crowdsScheduledRun = length > LONG_RUN && (1 + REST_FACTOR) * length > MINUTE - start % MINUTE;
         return crowdsScheduledRun && now - ended < MINUTE

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.MaintenanceWait;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SavedProgress;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -14,7 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A job's run, or an {@code exec} of that job alone, has exceeded its {@code hungAfter}. */
+/** A job's run, or an {@code exec} of that job alone, has exceeded its {@code hungAfter} without saving progress. */
 final class HungRule extends JobRule {
 
     @Override
@@ -35,9 +36,10 @@ final class HungRule extends JobRule {
         }
         RunInfo run = job.lock().currentRun().get();
         Instant started = Instant.ofEpochMilli(run.startedAtMillis());
+        Instant active = SavedProgress.of(job.lock().ledger()).orElse(started);
         job.lengths()
                 .hungAfter()
-                .filter(limit -> job.readAt().isAfter(started.plus(limit)))
+                .filter(limit -> job.readAt().isAfter(active.plus(limit)))
                 .ifPresent(limit -> findings.report(
                         Problem.warning(kind(), job.name(), summary(job, run, limit), remedy(job, run, fleet))
                                 .withSince(started)));

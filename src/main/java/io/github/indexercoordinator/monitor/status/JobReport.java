@@ -78,6 +78,7 @@ record JobReport(JsonFields fields) {
         List<ViewBacklog.Fault> faults = Stream.of(ViewBacklog.Fault.values())
                 .filter(fault -> labels.contains(fault.label()))
                 .toList();
-        return Optional.of(new ViewBacklog(fields.number("backlog"), fields.flag("backlogCapped"), faults));
+        return Optional.of(new ViewBacklog(
+                fields.number("backlog"), fields.flag("backlogCapped"), faults, fields.millis("backlogEstimateMs")));
     }
 }

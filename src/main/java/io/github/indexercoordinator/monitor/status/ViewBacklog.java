@@ -1,9 +1,12 @@
 package io.github.indexercoordinator.monitor.status;
 
+import io.github.indexercoordinator.event.TimeText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -12,19 +15,25 @@ import java.util.stream.Stream;
  * @param changes things that have changed since its view was brought up to date
  * @param more whether there are more than were counted
  * @param faults what keeps it from ever doing them
+ * @param estimate the time that they will take; known only while slices complete
  */
-public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
+public record ViewBacklog(long changes, boolean more, List<Fault> faults, Optional<Duration> estimate) {
     public static final ViewBacklog NONE = new ViewBacklog(0, false, List.of());
 
     public ViewBacklog {
         faults = List.copyOf(faults);
     }
 
+    public ViewBacklog(long changes, boolean more, List<Fault> faults) {
+        this(changes, more, faults, Optional.empty());
+    }
+
     public ViewBacklog with(Fault fault) {
         return new ViewBacklog(
                 changes,
                 more,
-                Stream.concat(faults.stream(), Stream.of(fault)).distinct().toList());
+                Stream.concat(faults.stream(), Stream.of(fault)).distinct().toList(),
+                estimate);
     }
 
     /** A view that will not be brought up to date by itself. */
@@ -39,6 +48,11 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
                 10,
                 "changes arrive faster than the view is updated",
                 "Check that index_cron runs. Run a full reindex of INDEXER, and consider whenBehind."),
+        /** No slice and no update has completed for ten minutes, although changes are pending. */
+        STALLED(
+                1,
+                "changes are pending, but none has been indexed for 10 minutes",
+                "Check what index_cron is doing: indexer-coordinator logs index_cron"),
         /** The view is marked as being worked on, and nobody who takes our locks works on it. What our runs leave they mend within two looks. */
         WORKING_ALONE(
                 3,
@@ -79,18 +93,21 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults) {
         }
     }
 
-    /** {@code backlog} and {@code backlogFaults}, beside what else is said of an indexer. */
+    /** {@code backlog}, {@code backlogFaults} and {@code backlogEstimateMs}, to merge into a job's JSON. */
     public JsonObject json() {
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("backlog", changes)
                 .put(
                         "backlogFaults",
                         new JsonArray(faults.stream().map(Fault::label).toList()));
+        estimate.ifPresent(time -> json.put("backlogEstimateMs", time.toMillis()));
+        return json;
     }
 
     /** {@code 42 changes behind}, {@code more than 100000 changes behind}. */
     public String text(String indexer) {
-        String count = (more ? "more than " : "") + changes + (changes == 1 ? " change" : " changes") + " behind";
+        String count = (more ? "more than " : "") + changes + (changes == 1 ? " change" : " changes") + " behind"
+                + estimate.map(time -> ", about " + TimeText.of(time) + " left").orElse("");
         return faults.stream()
                 .map(fault -> "; " + fault.label() + ": " + fault.advice(indexer))
                 .reduce(count, String::concat);

@@ -218,6 +218,19 @@ final class AfterIndexTest {
         return begin(node, CRON, "schedule");
     }
 
+    @Test
+    void viewThatIsPostponedInABacklogIsFollowedOnceItHasCaughtUp() throws Exception {
+        fleet.start(JOBS, "web1");
+        String postponed = "price_view: postponed to the next scheduled run, because it has failed";
+
+        finish(begin("web1", CRON, "schedule"), 0, PRICE_UPDATED, postponed);
+        finish(begin("web1", CRON, "schedule"), 0, postponed);
+        assertThat(warmRuns()).isZero();
+
+        finish(begin("web1", CRON, "schedule"), 0, PRICE_UPDATED);
+        assertThat(warmRuns()).isOne();
+    }
+
     private Command begin(String node, String job, String source) {
         int runs = fleet.runs().size();
         fleet.job(node, job).trigger(new Trigger(job, Optional.of("t" + runs), source), decision -> {});

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
@@ -17,6 +18,7 @@ import io.github.indexercoordinator.testing.StandInShop;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +65,14 @@ final class BacklogsIT {
     }
 
     private Map<String, ViewBacklog> look() {
+        return read().backlogs();
+    }
+
+    private Backlogs.Reading read() {
         ShopDatabase database = new ShopDatabase(reads::query, reads::change, "m2_");
+        SliceProgress slices = answer(SliceProgress.read(database, Instant.ofEpochSecond(1000)));
         return answer(new Backlogs(database, (indexer, state) -> Future.succeededFuture(held))
-                .of(Set.of(PRICE, "cataloginventory_stock", "customer_grid")));
+                .of(Set.of(PRICE, "cataloginventory_stock", "customer_grid"), slices));
     }
 
     private static Map<String, ViewBacklog> price(long changes, Fault... faults) {
@@ -80,6 +87,37 @@ final class BacklogsIT {
         assertEquals(price(3), look());
         shop.tell("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
         assertEquals(price(2), look());
+    }
+
+    @Test
+    void onlyChangesThatNoRebuildWillTakeWaitForAnUpdate() throws Exception {
+        assertThat(read().waiting()).isEmpty();
+        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'valid'");
+        assertThat(read().waiting()).isEqualTo(Map.of(PRICE, 0L));
+
+        for (String status : List.of("invalid", "working", "suspended")) {
+            shop.tell("UPDATE @PREFIX@indexer_state SET status = '%s'".formatted(status));
+            assertThat(read().waiting()).as(status).isEmpty();
+        }
+    }
+
+    @Test
+    void recentSliceReplacesTheCount() throws Exception {
+        String record = """
+                REPLACE @PREFIX@flag VALUES ('indexer_coordinator_progress',
+                  '{"time": %d, "views": {"catalog_product_price": {"remaining": 250000, "seconds": 90}}}')""";
+        shop.tell("CREATE TABLE @PREFIX@flag (flag_code VARCHAR(100) PRIMARY KEY, flag_data TEXT)");
+        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'valid'");
+
+        shop.tell(record.formatted(995));
+        assertThat(look().values())
+                .extracting(backlog -> backlog.text(PRICE))
+                .containsExactly("250000 changes behind, about " + TimeText.of(Duration.ofSeconds(90)) + " left");
+        assertThat(read().waiting()).isEmpty();
+
+        shop.tell(record.formatted(900));
+        assertEquals(price(0), look(), "its run was killed");
     }
 
     @Test

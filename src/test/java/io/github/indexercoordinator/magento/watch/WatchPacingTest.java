@@ -9,7 +9,9 @@ import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.SavedProgress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -84,6 +86,16 @@ final class WatchPacingTest {
     @Test
     void longRunsAreLeftToTheSchedule() {
         assertThat(play(40_000, 0, true)).isEqualTo(10);
+    }
+
+    @Test
+    void restAfterABacklogFollowsItsLastSlice() {
+        LockStatus ended = status(301_000, 1000, 301_000);
+        Ledger sliced = SavedProgress.record(ended.ledger(), ended.ledger().last(), Instant.ofEpochMilli(299_000));
+
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended)).isEmpty();
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended.withLedger(sliced)))
+                .contains(Duration.ofSeconds(4));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.MaintenanceWait;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.lock.SavedProgress;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.snapshot.Expectation;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
@@ -93,6 +94,16 @@ final class JobRulesTest {
         assertThat(fleet.report().problems().get(0).remedy())
                 .contains("session 42", "release price --force --now")
                 .doesNotContain("cancel");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"899, ''", "901, hung price"})
+    void runIsNotHungWhileItSavesProgress(int secondsAgo, String expected) throws Exception {
+        SnapshotBuilder fleet = overdue();
+        fleet.running(Duration.ofHours(2), Duration.ofSeconds(55));
+        fleet.ledgerChange = ledger -> SavedProgress.record(ledger, ledger.last(), NOW.minusSeconds(secondsAgo));
+
+        assertThat(fleet.problems()).isEqualTo(expected);
     }
 
     @Test

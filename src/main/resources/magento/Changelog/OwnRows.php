@@ -1,0 +1,50 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Changelog;
+
+use IndexerCoordinator\Cron\Shop\Database;
+
+/**
+ * Remembers where we have queued many rows in a changelog, so that they do not hide the shop's changes before them.
+ * It affects only the order of the work, so an entry may be lost, or may include a row of the shop.
+ */
+final class OwnRows
+{
+    /** Fewer rows delay no change by more than a slice. */
+    private const MIN_ROWS = 100;
+    /** By then, slices have taken the changes that an older range would hide. */
+    private const MAX_RANGES = 10;
+
+    private string $flag;
+
+    public function __construct(private Database $database, string $changelog)
+    {
+        $this->flag = "own_rows_$changelog";
+    }
+
+    /** @param callable(): void $write appends that many rows */
+    public function write(ChangelogTable $log, int $rows, callable $write): void
+    {
+        $before = $rows < self::MIN_ROWS ? null : $log->head();
+        $write();
+        if ($before !== null) {
+            $ranges = [...$this->ranges(), [$before + 1, $log->head()]];
+            $this->database->setFlag($this->flag, ['ranges' => array_slice($ranges, -self::MAX_RANGES)]);
+        }
+    }
+
+    /** An SQL condition for all other rows. */
+    public function exclusion(): string
+    {
+        $outside = fn (array $range): string => vsprintf('version_id NOT BETWEEN %d AND %d', $range);
+        return implode(' AND ', ['TRUE', ...array_map($outside, $this->ranges())]);
+    }
+
+    /** @return list<array{int, int}> */
+    private function ranges(): array
+    {
+        return $this->database->flag($this->flag)['ranges'] ?? [];
+    }
+}

@@ -1,0 +1,19 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Slice;
+
+use IndexerCoordinator\Cron\Changelog\VersionSet;
+
+/** The part of a view's backlog that one update indexes. */
+final class Slice
+{
+    /**
+     * @param list<int> $entities
+     * @param VersionSet $rows their rows, as committed before the update
+     */
+    public function __construct(public readonly array $entities, public readonly VersionSet $rows)
+    {
+    }
+}
