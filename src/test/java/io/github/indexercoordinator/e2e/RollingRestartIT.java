@@ -65,13 +65,17 @@ final class RollingRestartIT {
     void everyTriggerIsCompletedAndNothingRunsTwiceAtOnce() throws Exception {
         fleet.trigger("price", "long");
         fleet.holder("price");
-        TriggerStream triggers = TriggerStream.start(fleet.probe(), ASKED);
+        TriggerStream triggers = TriggerStream.start(
+                fleet.probe(), ASKED, NODES.stream().map(fleet::node).toList());
         for (String name : NODES) {
             someRunsEnd();
-            fleet.stop(fleet.node(name));
+            Node node = fleet.node(name);
+            fleet.stop(node);
+            triggers.stopped(node);
             fleet.holder("price");
             someRunsEnd();
-            fleet.start(name, SETTINGS);
+            triggers.starting();
+            triggers.started(fleet.start(name, SETTINGS));
         }
         List<TriggerStream.Asked> asked = triggers.stop();
         fleet.holder("price").command("price").exit(0);

@@ -3,15 +3,24 @@ package io.github.indexercoordinator.e2e;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** Asks for a run again and again, each time with an id of its own, whatever becomes of the nodes. */
+/**
+ * Sends a steady stream of triggers, each with its own id. A job remembers only its 50 newest ids, and a node that is
+ * further behind would run one of them again. The stream therefore waits for a node that lags.
+ */
 final class TriggerStream {
     private static final int EVERY_MS = 7;
+
+    /** Per job. A node can be behind by twice as many: those sent during its start, and those sent afterwards. */
+    private static final int MAX_LEAD = 20;
 
     /** Asks, and tells what stood last in the history at that very moment. */
     private static final String ASK = """
@@ -25,6 +34,11 @@ final class TriggerStream {
     private final List<String> indexers;
     private final Future<?> asking;
 
+    /** For each running node, the number of the first trigger that it is certain to receive. */
+    private final Map<Node, Integer> nodes = new HashMap<>();
+
+    private int limit = Integer.MAX_VALUE;
+
     /**
      * One trigger.
      *
@@ -32,19 +46,52 @@ final class TriggerStream {
      */
     record Asked(String indexer, String id, RunHistory.Place place) {}
 
-    private TriggerStream(RedisProbe probe, List<String> indexers) {
+    private TriggerStream(RedisProbe probe, List<String> indexers, List<Node> running) {
         this.probe = probe;
         this.indexers = indexers;
-        asking = clock.scheduleAtFixedRate(this::ask, 0, EVERY_MS, TimeUnit.MILLISECONDS);
+        running.forEach(node -> nodes.put(node, 0));
+        asking = clock.scheduleWithFixedDelay(this::ask, 0, EVERY_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Begins. */
-    static TriggerStream start(RedisProbe probe, List<String> indexers) {
-        return new TriggerStream(probe, indexers);
+    static TriggerStream start(RedisProbe probe, List<String> indexers, List<Node> running) {
+        return new TriggerStream(probe, indexers, running);
     }
 
-    private void ask() {
+    /** A node is about to start, and may subscribe at any time. */
+    synchronized void starting() {
+        limit = asked.size() + MAX_LEAD * indexers.size();
+    }
+
+    synchronized void started(Node node) {
+        nodes.put(node, asked.size());
+        limit = Integer.MAX_VALUE;
+    }
+
+    synchronized void stopped(Node node) {
+        nodes.remove(node);
+    }
+
+    private boolean isAhead(String indexer) {
+        int awaited = asked.size() - MAX_LEAD * indexers.size();
+        return asked.size() >= limit
+                || nodes.entrySet().stream()
+                        .anyMatch(node -> awaited >= node.getValue() && !hasDecided(node.getKey(), indexer, awaited));
+    }
+
+    /** Whether the node has decided this trigger or a later one. Another node may have received that of a queued run. */
+    private static boolean hasDecided(Node node, String indexer, int number) {
+        return Stream.of("skipped", "queued", "lock-won")
+                .flatMap(kind -> node.events().of(kind, indexer).stream()
+                        .filter(event -> !kind.equals("lock-won") || "trigger".equals(event.getString("reason"))))
+                .filter(event -> node.name().equals(event.getString("node")))
+                .anyMatch(event -> Integer.parseInt(event.getString("triggerId").substring("t-".length())) >= number);
+    }
+
+    private synchronized void ask() {
         String indexer = indexers.get(asked.size() % indexers.size());
+        if (isAhead(indexer)) {
+            return;
+        }
         String id = "t-" + asked.size();
         String payload = new JsonObject().put("indexer", indexer).put("id", id).encode();
         try {
