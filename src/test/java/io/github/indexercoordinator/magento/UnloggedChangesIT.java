@@ -217,6 +217,26 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(scheduledRun()).doesNotContain("invalidated");
     }
 
+    /** A rebuild may store a suspended index at the same time, under another lock. */
+    @Test
+    void resumingAnIndexRewritesNoRecordOfAnother() throws Exception {
+        addConfigurableProduct();
+        fillRecord("restocked");
+        shop.setStatus(SEARCH, "suspended");
+        shop.setStatus(STOCK, "suspended");
+        shop.change("inventory", 501);
+        watchRun();
+        sql("CREATE TABLE m2_before SELECT * FROM m2_flag WHERE flag_code LIKE '%required_rebuild%'");
+
+        shop.setStatus(STOCK, "valid");
+        assertThat(scheduledRun()).contains(STOCK + ": invalidated");
+
+        assertThat(shop.database().ask("SELECT flag_code FROM m2_before NATURAL JOIN m2_flag"))
+                .singleElement()
+                .asString()
+                .endsWith(SEARCH);
+    }
+
     @Test
     void tooManyChildrenOfBundlesInvalidateTheIndexes() throws Exception {
         shop.set("module", "Magento_InventoryBundleProductIndexer");
@@ -245,9 +265,11 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"'sku-1, sku-100', 1", "sku-100, 0"})
-    void newBundleWithoutAChildInAStockGetsTheRowOfARebuild(String absent, int added) throws Exception {
+    @CsvSource({"'sku-1, sku-100', enabled, 1", "'sku-1, sku-100', disabled, 1", "sku-100, enabled, 0"})
+    void newBundleWithoutAChildInAStockGetsTheRowOfARebuild(String absent, String priceView, int added)
+            throws Exception {
         showSoldOutProducts();
+        sql("UPDATE m2_mview_state SET mode = '%s' WHERE view_id = '%s'".formatted(priceView, PRICE));
         shop.set("walker", "standard");
         shop.set("module", "Magento_InventoryBundleProductIndexer");
         sql("""
