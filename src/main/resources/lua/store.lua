@@ -2,7 +2,7 @@
 -- KEYS: the indexer's book, its :paused key, its lock, the locks that are held with it; for a write then the history and, where programs have chosen a name, the
 --   sorted set of what is held
 -- ARGV: how many locks; for a write then: the ledger as seen, the ledger to be, token, owner to be ('': nobody), ttl in ms, for how many seconds the
---   ledger is kept; with an event then its name, whether it mends ('1'), channel, text, most entries of the history, ms to keep them,
+--   ledger is kept; with an event then its name, whether it needs a published lock-won ('1'), channel, text, most entries of the history, ms to keep them,
 --   and its run's token
 -- Answers {applied, clock in µs, ledger, owner, ms left (-1: no end), owner, ms left, ...}; a write that has taken or freed all of them: {1, clock}.
 -- If the :paused key has changed, only answers {-1, clock, ledger, value, expiry, previous expiry}.

@@ -47,7 +47,7 @@ final class Application
             create: $shop->make(...),
             configure: fn ($configuration) => $shop->preferences += $configuration['preferences'] ?? [],
         );
-        $objects->_sharedInstances = [$shop->search, $shop->indexing->categories];
+        $objects->_sharedInstances = [$shop->search, $shop->indexing->categories, $shop->indexing->categoryTree];
         return new Stub(getObjectManager: $objects);
     }
 

@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Fake;
 
+use Magento\Catalog\Model\CategoryRepository;
 use Magento\Catalog\Model\ProductCategoryList;
 use Magento\CatalogRule\Model\Indexer\IndexBuilder;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch;
@@ -34,6 +35,7 @@ final class Indexing
     /** @var array<string, object> by view, its state object */
     private array $states = [];
     public readonly ProductCategoryList $categories;
+    public readonly CategoryRepository $categoryTree;
     public readonly Stub $ruleGroups;
     public readonly IndexBuilder $rules;
 
@@ -42,6 +44,7 @@ final class Indexing
         // A subclass, like the interceptor of a class that has plugins.
         $this->categories = new class () extends ProductCategoryList {
         };
+        $this->categoryTree = new CategoryRepository();
         $this->ruleGroups = new Stub(execute: function () use ($storage): void {
             $storage->fault('rule-groups');
             Storage::trace('refill rule groups');
@@ -186,6 +189,9 @@ final class Indexing
     private function index(string $view, int $entity): void
     {
         Storage::trace("index $view $entity");
+        if (Storage::setting('loads-categories') !== '') {
+            $this->categoryTree->load($view);
+        }
         if ($view === 'catalogrule_product' && $this->categories->of($entity) !== '') {
             Storage::trace("rules of {$this->categories->of($entity)}");
         }

@@ -5,7 +5,6 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\Extension;
 
 use IndexerCoordinator\Cron\Purge\CachePurger;
-use IndexerCoordinator\Cron\Shop\CatalogCaches;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Cron\Model\Schedule;
 use Magento\Framework\App\Config\ScopeConfigInterface;
@@ -82,7 +81,6 @@ final class ExtensionJobs
             throw new RuntimeException("not started, because another process holds its lock $name");
         }
         try {
-            CatalogCaches::clear($this->shop->objects);
             $this->shop->runJob($code, $due);
             echo "$code: succeeded\n";
         } finally {

@@ -9,7 +9,6 @@ use IndexerCoordinator\Cron\Purge\CachePurger;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
-use IndexerCoordinator\Cron\Shop\CatalogCaches;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 use Magento\Indexer\Model\Processor;
@@ -67,7 +66,6 @@ final class InvalidIndexes
         $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
         $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
         $rulePrices = $this->rememberRulePrices($id);
-        CatalogCaches::clear($this->shop->objects);
         $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
         $rulePrices?->queueDifferences();
         $this->shop->database->setFlag($unpurged, []);

@@ -154,12 +154,12 @@ final class Shop
     }
 
     /**
-     * Calls a job as crontab.xml declares it, so that preferences and plugins apply. Clear the CatalogCaches first if
-     * it is going to index.
+     * Calls a job as crontab.xml declares it, so that preferences and plugins apply.
      *
      * @param array<string, object> $arguments replace constructor arguments of the job's class
+     * @param bool $keepsCategories see CatalogCaches::keepCategories()
      */
-    public function runJob(string $code, int $scheduledAt, array $arguments = []): void
+    public function runJob(string $code, int $scheduledAt, array $arguments = [], bool $keepsCategories = false): void
     {
         $job = $this->jobs()[$code] ?? [];
         if (!isset($job['instance'], $job['method'])) {
@@ -171,8 +171,10 @@ final class Shop
             ->setScheduledAt(gmdate('Y-m-d H:i:00', $scheduledAt))
             ->setExecutedAt(gmdate('Y-m-d H:i:s'));
         $this->objects->get(Events::class)->dispatch('cron_job_run', ['job_name' => "cron/index/$code"]);
+        CatalogCaches::clear($this->objects);
+        $call = fn () => $this->objects->create($job['instance'], $arguments)->{$job['method']}($schedule);
         try {
-            $this->objects->create($job['instance'], $arguments)->{$job['method']}($schedule);
+            $keepsCategories ? CatalogCaches::keepCategories($this->objects, $call) : $call();
         } catch (Throwable $error) {
             $this->database->rollBack();
             throw $error;

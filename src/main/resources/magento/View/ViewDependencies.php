@@ -78,7 +78,7 @@ final class ViewDependencies
         $visit = function (string $view) use (&$visit, &$ordered, &$visited): void {
             if (isset($this->queues[$view]) && !isset($visited[$view])) {
                 $visited[$view] = true;
-                array_map($visit, $this->sources[$view] ?? []);
+                array_map($visit, $this->sourcesOf($view));
                 $ordered[$view] = $this->queues[$view];
             }
         };
@@ -107,7 +107,7 @@ final class ViewDependencies
         $changed = $queue->id === Products::CATEGORY_TREE ? $this->moves->moved($products) : $products;
         foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
-            if (in_array($queue->id, $this->sources[$id] ?? [], true) && $dependent->log->exists()) {
+            if (in_array($queue->id, $this->sourcesOf($id), true) && $dependent->log->exists()) {
                 $this->requeue($dependent, $products, [...$stale, ...$this->missed($id, $queue->id, $changed)]);
             }
         }

@@ -12,7 +12,6 @@ use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Rebuild\CompletedRebuilds;
 use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Search\SearchWrites;
-use IndexerCoordinator\Cron\Shop\CatalogCaches;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\Slice;
 use IndexerCoordinator\Cron\Slice\Slices;
@@ -160,13 +159,9 @@ final class ViewUpdater
         }
         SelectedViews::select([$queue->view]);
         $this->jobCalled = true;
-        $job = fn () => $walk->limitVersion($queue->view, fn () => $this->shop->runJob(Shop::UPDATE_VIEWS, time()));
-        CatalogCaches::clear($this->shop->objects);
-        if ($queue->id === ViewDependencies::SEARCH) {
-            CatalogCaches::keepCategories($this->shop->objects, $job);
-        } else {
-            $job();
-        }
+        $isSearch = $queue->id === ViewDependencies::SEARCH;
+        $job = fn () => $this->shop->runJob(Shop::UPDATE_VIEWS, time(), keepsCategories: $isSearch);
+        $walk->limitVersion($queue->view, $job);
         // Not reloaded, because a rebuild may have moved the stored version by now.
         return (int) $queue->view->getState()->getVersionId();
     }

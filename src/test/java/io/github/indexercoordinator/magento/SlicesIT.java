@@ -207,6 +207,18 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
+    void onlySearchKeepsTheCategoriesBetweenSlices() throws Exception {
+        shop.set("loads-categories", "yes");
+        changePrices();
+
+        long slices =
+                watchRun().lines().filter(line -> line.startsWith("slice ")).count();
+
+        assertThat(count(SEARCH + " loads the categories")).isOne();
+        assertThat(count(PRICE + " loads the categories")).isEqualTo(slices).isGreaterThan(2);
+    }
+
+    @Test
     void viewThatFailsCatchesUpWithinTheRunAfterAMinute() throws Exception {
         changePrices();
         shop.set("fault-before-" + SEARCH, "logged-timeout");
