@@ -256,7 +256,6 @@ final class StorefrontIT extends PhpScriptFixture {
         scheduledRun();
         assertThat(report().getJsonArray("unclearableCaches"))
                 .containsExactly(
-                        "Magento\\Catalog\\Model\\CategoryRepository::$instances",
                         "Magento\\Catalog\\Model\\ProductRepository::$instances",
                         "Magento\\Catalog\\Model\\ProductRepository::$instancesById");
     }
