@@ -21,7 +21,7 @@ final class Latency
     public function run(): bool
     {
         $this->shop->configure(['probe/job/schedule' => '']);
-        $this->shop->reset();
+        $this->shop->reset(self::CHANGES);
         // Prices differ from those of the reset and of earlier checks, so that every write is a change.
         $price = 200 + time() % 1000 * 3;
         $this->nodes->start();

@@ -33,12 +33,12 @@ final class Overlap
         // Prices differ from those of earlier checks, so that every write is a change.
         $price = 200 + time() % 1000 * 4;
 
-        $this->shop->reset();
+        $this->shop->reset(self::HEAVY['changes']);
         $finish = $this->shop->cron(...);
         $cron = $this->measure('cron, steady load', self::STEADY, $price, $this->cronEveryMinute(), $finish);
         $this->measure('cron, heavy load', self::HEAVY, $price + 1, $this->cronEveryMinute(), $finish);
 
-        $this->shop->reset();
+        $this->shop->reset(self::HEAVY['changes']);
         $this->nodes->start();
         $finish = fn () => $this->nodes->trigger('index_cron', '--wait');
         $steady = $this->measure('watch, steady load', self::STEADY, $price + 2, static fn () => null, $finish);
@@ -46,7 +46,7 @@ final class Overlap
         $this->nodes->stop();
 
         $incremental = $this->shop->indexRows();
-        $this->shop->magento('indexer:reindex');
+        $this->shop->rebuild();
         $rebuilt = $this->shop->indexRows();
         $differences = count(array_diff($incremental, $rebuilt)) + count(array_diff($rebuilt, $incremental));
         printf("%d of %d index rows differ from a clean rebuild\n", $differences, count($rebuilt));

@@ -12,7 +12,7 @@ final class TestShop
 {
     public const WORK = 'var/probe';
     public const SHOW_SOLD_OUT = 'cataloginventory/options/show_out_of_stock';
-    /** The number of products that reset() restores. */
+    /** The number of products that reset() restores by default. */
     private const PRODUCTS = 40;
     private const INDEX_TABLES = '/^(catalog_product_index_(price|eav)(_ws\d+|_cg\d+)*|cataloginventory_stock_status'
         . '|catalog_category_product_index_store\d+|catalogrule_product(_price)?|customer_grid_flat'
@@ -27,8 +27,13 @@ final class TestShop
     {
         $this->connect();
         $this->products = array_column($this->sql(
-            'SELECT DISTINCT e.entity_id FROM {catalog_product_entity} e JOIN {catalog_category_product}'
-                . " ON product_id = e.entity_id WHERE type_id = 'simple' ORDER BY 1"
+            "SELECT DISTINCT e.entity_id FROM {catalog_product_entity} e
+                JOIN {catalog_category_product} c ON c.product_id = e.entity_id
+                JOIN {catalog_product_website} w ON w.product_id = e.entity_id JOIN {store_website} USING (website_id)
+                WHERE type_id = 'simple' AND is_default AND e.entity_id NOT IN (
+                    SELECT entity_id FROM {catalog_product_entity_int} JOIN {eav_attribute} USING (attribute_id)
+                    WHERE attribute_code = 'status' AND value <> 1
+                ) ORDER BY 1"
         ), 'entity_id');
         if (count($this->products) < self::PRODUCTS) {
             throw new RuntimeException('The shop needs ' . self::PRODUCTS . ' simple products in categories.');
@@ -75,10 +80,10 @@ final class TestShop
         $this->magento('cache:clean', 'config');
     }
 
-    /** Restores the test products and rebuilds all indexes. */
-    public function reset(): void
+    /** Restores the first products and rebuilds all indexes. A product that is sold out would have no price row. */
+    public function reset(int $count = self::PRODUCTS): void
     {
-        foreach (range(0, self::PRODUCTS - 1) as $product) {
+        foreach (range(0, $count - 1) as $product) {
             $this->setPrice($product, 100);
             $this->setName($product, "Product $product");
             $this->setStock($product, 100);
