@@ -13,6 +13,8 @@ final class Latency
     private const MAX_SHARE = 0.15;
     /** Of the baseline's median. Two measurements of the same version differ by about this much. */
     private const MAX_REGRESSION = 1.25;
+    /** Seconds to wait after the last commit. A view's version does not show that a late commit is still pending. */
+    private const LATE_COMMIT_WAIT = 10;
 
     public function __construct(private TestShop $shop, private Nodes $nodes, private PurgeLog $purges)
     {
@@ -29,7 +31,7 @@ final class Latency
         $search = new SearchEngine($this->shop);
         $documents = $search->countDocuments(array_slice($this->shop->products, 0, self::CHANGES));
         $before = $search->writes();
-        [$median, $p95] = $this->measure('magento.watch', $price, static fn () => null);
+        [$median, $p95, $lost] = $this->measure('magento.watch', $price, static fn () => null);
         $this->nodes->trigger('index_cron', '--wait');
         $updates = ($search->writes() - $before) / $documents;
         printf("search updates per change: %.2f\n", $updates);
@@ -51,7 +53,7 @@ final class Latency
         $share = max($median / $cron[0], $p95 / $cron[1]);
         printf("delay: %.2f times cron's, at most %.2f\n", $share, self::MAX_SHARE);
         echo "targets: 1.3 search updates per change, idle CPU 2 s\n";
-        return $share <= self::MAX_SHARE && $median <= self::MAX_REGRESSION * $baseline
+        return $lost === 0 && $share <= self::MAX_SHARE && $median <= self::MAX_REGRESSION * $baseline
             && $updates <= 1.3 && $nodes + $jobs <= 2;
     }
 
@@ -67,13 +69,14 @@ final class Latency
         return $median;
     }
 
-    /** @return array{float, float} the median and the 95th percentile in seconds */
+    /** @return array{float, float, int} the median and the 95th percentile in seconds, and the lost changes */
     private function measure(string $name, int $price, callable $tick): array
     {
         $writers = new Writers(self::CHANGES, self::WRITERS, $price);
-        $lastStale = [];
-        Process::await($name, function () use ($writers, $price, $tick, &$lastStale): bool {
-            $finished = !$writers->areRunning();
+        [$lastStale, $lastWrite] = [[], time()];
+        Process::await($name, function () use ($writers, $price, $tick, &$lastStale, &$lastWrite): bool {
+            $lastWrite = $writers->areRunning() ? time() : $lastWrite;
+            $finished = time() - $lastWrite >= self::LATE_COMMIT_WAIT;
             $tick();
             $now = microtime(true);
             $changed = array_slice($this->shop->products, 0, self::CHANGES);
@@ -88,9 +91,9 @@ final class Latency
             $delays[] = ($purges["cat_p_$id"] ?? INF) - $committed;
         }
         sort($delays);
-        $result = [$delays[intdiv(count($delays), 2)], $delays[(int) ceil(count($delays) * 0.95) - 1]];
-        $counts = [count(array_filter($delays, 'is_infinite')), count($delays)];
-        printf("%s: median %.1f s, p95 %.1f s, %d of %d changes lost\n", $name, ...$result, ...$counts);
-        return $result;
+        [$median, $p95] = [$delays[intdiv(count($delays), 2)], $delays[(int) ceil(count($delays) * 0.95) - 1]];
+        $lost = count(array_filter($delays, 'is_infinite'));
+        printf("%s: median %.1f s, p95 %.1f s, %d of %d changes lost\n", $name, $median, $p95, $lost, count($delays));
+        return [$median, $p95, $lost];
     }
 }
