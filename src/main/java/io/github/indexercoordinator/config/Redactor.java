@@ -4,6 +4,7 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ public final class Redactor {
     private static final int MIN_LENGTH = 4;
     /** Longer patterns could overflow the stack of the regex engine. */
     private static final int MAX_ENCODED_LENGTH = 256;
+
+    private static final Pattern ELLIPSIS = Pattern.compile("\\.{3,}+|…");
+    private static final int MAX_CUT_LENGTH = 128;
 
     /** Three bytes, each as {@code %XX}. */
     private static final int MAX_ESCAPE_LENGTH = 9;
@@ -64,10 +68,17 @@ public final class Redactor {
 
     /** A copy that also masks the secrets in these variables, so that those of one run are forgotten with it. */
     public Redactor with(Map<String, String> variables) {
+        return withSecrets(variables.entrySet().stream()
+                .flatMap(variable -> SecretRules.inVariable(variable.getKey(), variable.getValue()).stream())
+                .toList());
+    }
+
+    /** A copy that also masks these secrets. */
+    public Redactor withSecrets(Collection<String> more) {
         Redactor copy = new Redactor();
         copy.secrets.addAll(secrets);
         copy.credentials = credentials;
-        variables.forEach((name, value) -> SecretRules.inVariable(name, value).forEach(copy::remember));
+        more.forEach(copy::remember);
         return copy;
     }
 
@@ -104,7 +115,7 @@ public final class Redactor {
         return Stream.of(secret, json, ascii, json.replace("/", "\\/"), ascii.replace("/", "\\/"));
     }
 
-    /** Masks the known secrets, and the password of any URL. */
+    /** Masks the known secrets, also where they are cut short, and the secrets in the login of any URL. */
     public String redact(String text) {
         return mask(text, findSecrets(text));
     }
@@ -119,8 +130,12 @@ public final class Redactor {
         int length = login.find(Math.max(unfinished.lastIndexOf(' '), unfinished.lastIndexOf('"')) + 1)
                 ? login.start()
                 : unfinished.length();
+        // One or two final dots may become the ellipsis after a secret that is cut short.
+        String beforeDots = unfinished.replaceFirst("(?<!\\.)\\.{1,2}\\z", "");
         for (String secret : secrets) {
             length = Math.min(length, startOfUnfinished(secret, unfinished));
+            int cut = beforeDots.equals(unfinished) ? length : startOfUnfinished(secret, beforeDots);
+            length = cut + MIN_LENGTH <= beforeDots.length() ? Math.min(length, cut) : length;
         }
         while (length > 0 && hidden.get(length - 1) && hidden.get(length)) {
             length--;
@@ -172,8 +187,24 @@ public final class Redactor {
                         .forEach(match -> hidden.set(match.start(), match.end()));
             }
         }
-        SecretRules.urlPasswords(text).forEach(span -> hidden.set(span.start(), span.end()));
+        SecretRules.urlLogins(text).forEach(span -> hidden.set(span.start(), span.end()));
+        if (text.contains("...") || text.contains("…")) {
+            ELLIPSIS.matcher(text).results().forEach(dots -> hideCutSecrets(text, dots.start(), hidden));
+        }
         return hidden;
+    }
+
+    /** A stack trace shows the start of a long argument, such as PHP's {@code 'fifteen-letters...'}. */
+    private void hideCutSecrets(String text, int end, BitSet hidden) {
+        for (int start = Math.max(0, end - MAX_CUT_LENGTH); start <= end - MIN_LENGTH; start++) {
+            if (start == 0 || !Character.isLetterOrDigit(text.charAt(start - 1))) {
+                for (String secret : secrets) {
+                    if (text.regionMatches(start, secret, 0, end - start)) {
+                        hidden.set(start, end);
+                    }
+                }
+            }
+        }
     }
 
     /** A command for display. Unlike in output, short secrets and values that only might be secret are hidden too. */
@@ -187,7 +218,7 @@ public final class Redactor {
     static List<String> writtenCommand(List<String> arguments) {
         String line = String.join(" ", arguments);
         BitSet hidden = likelySecrets(arguments);
-        SecretRules.urlPasswords(line).forEach(span -> hidden.set(span.start(), span.end()));
+        SecretRules.urlLogins(line).forEach(span -> hidden.set(span.start(), span.end()));
         REFERENCE.matcher(line).results().forEach(match -> hidden.clear(match.start(), match.end()));
         return eachArgument(arguments, hidden, Redactor::mask);
     }

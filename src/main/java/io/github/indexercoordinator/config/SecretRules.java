@@ -8,9 +8,10 @@ import java.util.stream.Stream;
 
 /** Recognizes secrets by the name or syntax around them. {@link Redactor} masks what these rules find. */
 final class SecretRules {
-    private static final Pattern SECRET_WORD = Pattern.compile("(?i)pass|pw|secret|token|key|credential|auth|webhook");
+    private static final Pattern SECRET_WORD =
+            Pattern.compile("(?i)pass|pw|secret|token|key|credential|auth|webhook|salt");
     private static final Pattern INNOCENT_WORD =
-            Pattern.compile("(?i)^(old)?pwd$|author(?!i[sz])|passive|passenger|(by|com)pass"
+            Pattern.compile("(?i)^(old)?pwd$|author(?!i[sz])|passive|passenger|(by|com)pass|basalt"
                     + "|key(word|board|map|space)|(sort|cache|primary|foreign)[_-]?key");
 
     /** A name such as TOKEN_TTL or passwordFile describes a secret instead of holding it. */
@@ -52,8 +53,14 @@ final class SecretRules {
             Pattern.compile(END_OF_SCHEME + "[^\\s/:\\[\"',]*+:(?!\\d{1,5}\\\\?[/?\"',])" + "(?<value>(?:(?!"
                     + END_OF_SCHEME + ")[^\\s@\"])*+(?:@[^\\s/\"]*)?)@");
 
+    private static final Pattern URL_USER =
+            Pattern.compile(END_OF_SCHEME + "(?<value>[^\\s/\\\\:@?#\\[\"'<>,]{8,}+)(?=(?::[^\\s/@\"]*+)?@)");
+
+    /** Up to three words, such as shop_reader2. Any other user of eight or more characters may be an API key. */
+    private static final Pattern ORDINARY_USER = Pattern.compile(
+            "[A-Za-z][a-z]{0,12}\\d{0,2}(?:(?:[._-][A-Za-z]|[A-Z](?=[a-z]{2}))[a-z]{0,12}\\d{0,2}){0,2}");
+
     private static final List<Pattern> SECRET_VALUES = compile(
-            URL_PASSWORD.pattern(),
             "https?://(?<value>[\\w-]{16,})@",
             "https?://(?:hooks\\.[\\w.-]+|hc-ping\\.com|[^\\s'\"]*?/(?:web)?hooks?)/(?<value>[^\\s'\"]{12,})",
             "(?i:bearer) (?<value>[^\\s'\"]+)",
@@ -110,14 +117,22 @@ final class SecretRules {
         return spans(FOLDED_SETTING, value).stream().map(span -> span.in(value)).toList();
     }
 
-    static List<Span> urlPasswords(String text) {
-        return text.contains("@") ? spans(URL_PASSWORD, text) : List.of();
+    /** The passwords of all URLs, and the users that may be keys. */
+    static List<Span> urlLogins(String text) {
+        if (!text.contains("@")) {
+            return List.of();
+        }
+        List<Span> found = spans(URL_USER, text);
+        found.removeIf(user ->
+                ORDINARY_USER.matcher(user.in(text)).matches() || user.in(text).startsWith("$"));
+        found.addAll(spans(URL_PASSWORD, text));
+        return found;
     }
 
     /** Positions refer to the arguments joined by single spaces. */
     static List<Span> spansInCommand(List<String> arguments) {
         String line = String.join(" ", arguments);
-        List<Span> found = new ArrayList<>();
+        List<Span> found = new ArrayList<>(urlLogins(line));
         SECRET_VALUES.forEach(pattern -> found.addAll(spans(pattern, line)));
         for (Pattern pattern : NAMED_VALUES) {
             for (Matcher match = pattern.matcher(line); match.find(); ) {
