@@ -28,7 +28,8 @@ export function durations(runs, usualMs) {
   const data = [ended.map((run) => run.start / 1000), ended.map((run) => run.durationMs), ended.map(() => usualMs ?? null)];
   const line = { stroke: colour("--running"), width: 1.5, points: { show: true, size: 5, fill: colour("--running") } };
   return chart("Run duration", {
-    scales: { y: { range: (plot, low, high) => [0, (high || 1) * 1.1] } },
+    // uPlot would show a single run on an axis of a thousand days.
+    scales: { x: ended.length ? { range: [data[0][0] - 30, data[0].at(-1) + 30] } : {}, y: { range: (plot, low, high) => [0, (high || 1) * 1.1] } },
     axes: [{ ...axis(), values: axisTimes, space: 80 }, { ...axis(), size: 62, incrs: STEPS, values: (plot, splits) => splits.map((split) => (split ? length(split) : "0")) }],
     series: [{}, line, { stroke: colour("--muted"), dash: [4, 4], width: 1, points: { show: false } }],
   }, data);

@@ -3,6 +3,7 @@ import { drawAdvice } from "./advice.js";
 import { el, required, say } from "./dom.js";
 import { jobLink, toRun } from "./links.js";
 import { at, dateAndTime, moment } from "./times.js";
+import { token } from "./token.js";
 
 /**
  * @typedef {object} Problem
@@ -43,7 +44,7 @@ export function problemText(problem) {
  */
 export function drawProblems(model, act) {
   const recommendations = drawAdvice(model);
-  const key = JSON.stringify([model.problems, recommendations, phone.matches, expanded]);
+  const key = JSON.stringify([model.problems, recommendations, phone.matches, expanded, hasToken()]);
   if (key === drawn) return;
   drawn = key;
   const list = required("attention-list");
@@ -73,6 +74,10 @@ export function drawProblems(model, act) {
     drawProblems(model, act);
   };
   phone.onchange = () => drawProblems(model, act);
+}
+
+function hasToken() {
+  return token.fromProxy || Boolean(token.get());
 }
 
 /** @param {Problem} problem */
@@ -110,12 +115,14 @@ function item(problem, isJob, act) {
   const text = problemText(problem);
   const headline = isJob && text.startsWith(subject) ? [jobLink(subject), text.slice(subject.length)] : [text];
   const label = `${severity} · ${kind}${since ? ` since ${moment(at(since))}` : ""}`;
+  const hidesOutput = runId && !problem.output && ["failing", "unexpected-output"].includes(kind) && !hasToken();
+  const hint = hidesOutput ? el("span", { class: "sub", text: " Enter the token to see the reason." }) : null;
   const tone = severity === "critical" ? "bad" : "warn";
   const runLink = runId ? el("a", { class: "problem-run", href: toRun({ indexer: subject, runId }), text: "View run" }) : null;
   return el(
     "li",
     { "data-tone": problem.silencedUntil ? "dim" : tone, "data-kind": kind, "data-subject": subject },
-    el("span", { class: "problem-text" }, ...headline),
+    el("span", { class: "problem-text" }, ...headline, hint),
     el("span", { class: "sub problem-label", text: label }),
     el("span", { class: "problem-actions" }, runLink, silenceButton(problem, act)),
     el("span", { class: "sub problem-remedy", text: remedy }),

@@ -42,5 +42,5 @@ export function scheduleText({ schedules = [], expectSchedules = [], expectEvery
     !scheduled && expectEveryMs && `expected every ${length(expectEveryMs)}`,
     after.length > 0 && `after ${after.join(", ")}`,
   ];
-  return parts.filter(Boolean).join(", ") || (lock?.startable === false ? "none" : "when triggered");
+  return parts.filter(Boolean).join(", ") || (lock?.startable === false ? "started by cron or exec" : "when triggered");
 }

@@ -91,7 +91,7 @@ export function stateWords(indexer, model, now = Date.now()) {
     case "disabled": return ["disabled", lock?.state === "waiting" || lock?.retryPending ? "a pending run starts when the job is enabled" : lastRunWords(last, serverNow)];
     case "paused": return ["paused", pausedBy(lock.paused, now - lock.lookedAt)];
     case "failed": return [isFailing(indexer) ? "failing" : "overdue", lastRunWords(last, serverNow)];
-    default: return [state(indexer), lastRunWords(last, serverNow)];
+    default: return ["idle", lastRunWords(last, serverNow)];
   }
 }
 

@@ -19,8 +19,9 @@ export function lastNight(now) {
   return [evening.setHours(18, 0, 0, 0), new Date(now).setHours(8, 0, 0, 0)];
 }
 
-/** Labels for an axis whose places are seconds since 1970: with seconds where they differ by less than a minute. */
+/** Labels for an axis whose places are seconds since 1970: dates, minutes or seconds, as their distance requires. */
 export function axisTimes(plot, places) {
+  if (places[1] - places[0] >= 23 * 3600) return places.map((place) => dayOf(new Date(place * 1000)));
   const characters = places[1] - places[0] < 60 ? 8 : 5;
   return places.map((place) => clockOf(new Date(place * 1000)).slice(0, characters));
 }

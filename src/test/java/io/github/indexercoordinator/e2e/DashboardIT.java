@@ -218,7 +218,7 @@ final class DashboardIT {
         page.awaitText(PRICE + " .badge", "running on web1");
         node.request("stock", "t-3");
         node.command("stock").exit(0);
-        page.awaitText("[data-indexer=stock] .badge", "ok");
+        page.awaitText("[data-indexer=stock] .badge[data-state=ok]", "idle");
         page.click("#runs-table-box summary");
         page.run(axe() + "; null");
         for (String scheme : List.of("light", "dark")) {
@@ -306,7 +306,7 @@ final class DashboardIT {
         scheduled.request("price", "t-1");
         scheduled.command("price").exit(0);
 
-        page.awaitText(PRICE + " .badge[data-state=ok]", "ok");
+        page.awaitText(PRICE + " .badge[data-state=ok]", "idle");
         assertThat(page.text(PRICE + " .cell-schedule"))
                 .startsWith("0 3 29 2 * (Asia/Tokyo)")
                 .containsPattern("next \\d{4}-02-2[89] \\d\\d:\\d\\d:00$");
@@ -543,7 +543,7 @@ final class DashboardIT {
             running.exit(0);
             page.awaitText(PRICE + " .cell-state", "last run");
             page.awaitText("#deployment", "Deployment in progress: exec --all on ci. ");
-            assertThat(page.text("#row-group .badge").lines()).containsExactly("ok", "idle");
+            assertThat(page.text("#row-group .badge").lines()).containsExactly("idle", "idle");
             assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);
             node.request("stock", "t-2");
             page.awaitText("[data-indexer=stock] .cell-state", "for the deployment");
@@ -561,7 +561,7 @@ final class DashboardIT {
 
     private void assertFailedDeploymentIsShownApart() throws Exception {
         page.awaitText("[data-kind=exec-failed]", "The deployment (exec --all) failed on ci");
-        page.awaitText(PRICE + " .badge", "ok");
+        page.awaitText(PRICE + " .badge[data-state=ok]", "idle");
         assertThat(page.value("document.querySelector('" + PRICE + " .strip').getAttribute('aria-label')"))
                 .isEqualTo("recent runs: 1 succeeded");
         page.click("#runs-table-box summary");

@@ -171,7 +171,7 @@ final class DashboardRunPageIT {
         fleet.node("web2").request("export-22", "again");
         fleet.node("web2").command("export-22").exit(0);
         open("");
-        page.awaitText("[data-indexer=export-22] .badge", "ok");
+        page.awaitText("[data-indexer=export-22] .badge[data-state=ok]", "idle");
 
         open("#/jobs/export-22/runs/" + runId);
         enterToken("#run .output-locked");
@@ -248,7 +248,7 @@ final class DashboardRunPageIT {
             web3.awaitReady();
             open("");
             assertThat(web3.status("POST", "/api/triggers/verbose")).isEqualTo(202);
-            page.awaitText("[data-indexer=verbose] .badge", "ok");
+            page.awaitText("[data-indexer=verbose] .badge[data-state=ok]", "idle");
             page.click("[data-indexer=verbose] .name");
             page.click("#details td a");
             enterToken("#run .output-locked");

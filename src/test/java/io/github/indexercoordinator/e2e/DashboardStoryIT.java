@@ -86,7 +86,7 @@ final class DashboardStoryIT {
         page.awaitText("#runs-table", "taken over from web2");
         page.awaitText("#said", "web1 runs price: taken over from web2");
         web1.command("price").exit(0);
-        page.awaitText(row("price") + " .badge", "ok");
+        page.awaitText(row("price") + " .badge[data-state=ok]", "idle");
     }
 
     private void aStoreThatIsDown(BrowserPage page, Node web1) throws Exception {

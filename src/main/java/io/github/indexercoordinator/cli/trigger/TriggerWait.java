@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Waits for a node's decision on a trigger for one job and, with {@code --wait}, for the outcome of its run. Events
@@ -183,7 +184,7 @@ final class TriggerWait {
 
     private void evaluateAnswers() {
         if (confirmed() && !request.waits()) {
-            decide(Verdict.result(ExitCode.DONE, "trigger confirmed"));
+            decide(Verdict.result(ExitCode.DONE, confirmation()));
         } else if (answers.skippedAs(SkipReason.GIVEN_UP)) {
             answers.refusal().ifPresent(this::decide);
         } else if (run.following()) {
@@ -191,6 +192,14 @@ final class TriggerWait {
         } else if (answers.complete() || answers.skippedAs(SkipReason.DUPLICATE)) {
             poll();
         }
+    }
+
+    private String confirmation() {
+        return Stream.of(SkipReason.DISABLED, SkipReason.PAUSED)
+                .filter(reason -> !run.following() && answers.skippedAs(reason))
+                .map(reason -> "no run starts, because the job is " + reason.label())
+                .findFirst()
+                .orElse("trigger confirmed");
     }
 
     private boolean confirmed() {
