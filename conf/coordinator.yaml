@@ -202,6 +202,12 @@ defaults:
   env: {}
   # Files with NAME=value lines, relative to the directory. They are read before each run.
   #envFile: []
+  # Files that the application reads itself, such as .env. Their secrets are masked, and nothing is exported.
+  #maskFile: []
+  # With true, a run that succeeds but prints something opens the warning unexpected-output.
+  #warnOnOutput: false
+  # Notify after this many consecutive failures. auto: the value of notify.failures.
+  #failures: auto
   # With bash, a shell line fails if any of its steps fails. With sh, only the last step counts.
   #shell: sh
   # With false, schedules and triggers start no run.
@@ -256,7 +262,10 @@ jobs:
   #  command: [bin/magento, "indexer:reindex", "{indexer}"] # [] if exec or a Java handler does the work
   #  directory: /var/www/html
   #  env: { MAGE_INDEXER_THREADS_COUNT: "4" }
-  #  envFile: .env
+  #  envFile: /etc/indexer-coordinator/my_indexer.env
+  #  maskFile: [.env, .env.local]
+  #  warnOnOutput: false
+  #  failures: 3
   #  shell: sh
   #  enabled: true
   #  description: Rebuilds the index of our own module

@@ -290,7 +290,8 @@ Problem:
     kind:
       type: string
       description: >-
-        For example failing, hung, overdue, blocked, missed-run, interrupted, killed-children, exec-failed, overlap, node-crashed,
+        For example failing, hung, overdue, blocked, missed-run, interrupted, killed-children, unexpected-output,
+        exec-failed, overlap, node-crashed,
         node-gone, too-few-nodes, no-nodes, store-down, config-mismatch, notify-failed, ping-failed or magento-cron.
     severity: { type: string, description: warning or critical. }
     subject:

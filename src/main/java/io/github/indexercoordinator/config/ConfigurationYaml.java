@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -72,6 +73,9 @@ public final class ConfigurationYaml {
         }
         if (value instanceof Map<?, ?> map) {
             return variables(map);
+        }
+        if (value instanceof Optional<?> optional && optional.orElse(null) instanceof Integer number) {
+            return number;
         }
         if (value instanceof Boolean || value instanceof Integer || value.equals("")) {
             return value;

@@ -19,6 +19,7 @@ record CronHabitWarnings(Values values, IndexerSettings job) {
     void check() {
         checkPath(Schema.DIRECTORY_OF_INDEXER, job.directory());
         job.policy().envFiles().forEach(file -> checkPath(Schema.ENV_FILE, file));
+        job.policy().maskFiles().forEach(file -> checkPath(Schema.MASK_FILE, file));
         if (REFERS_TO_VARIABLE.matcher(job.policy().ping().value()).find()) {
             warn(values.origin(job.id(), Schema.PING), "no shell expands $NAME here; write ${NAME}", "");
         }

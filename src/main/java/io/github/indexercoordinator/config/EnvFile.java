@@ -2,14 +2,18 @@ package io.github.indexercoordinator.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.Place;
 import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -33,10 +37,17 @@ public final class EnvFile {
     /** Linux passes no longer variable to a process. */
     private static final int MAX_BYTES = 128 * 1024 - 2;
 
+    private static final Pattern REFERENCE = Pattern.compile("(?<!\\\\)\\$\\{");
+    private static final String USE_MASK_FILE = ". If the application reads this file itself, use maskFile instead";
+
     private final Path file;
     private final String text;
     private final Matcher match;
+    /** The numbers of the lines with a reference to a variable. */
+    private final List<Integer> references = new ArrayList<>();
+
     private int at;
+    private int line = 1;
 
     private EnvFile(Path file, String content) {
         this.file = file;
@@ -44,20 +55,48 @@ public final class EnvFile {
         match = IGNORED.matcher(text).useTransparentBounds(true);
     }
 
-    /** The variables of all of a job's files, where later ones win. Blocks for a limited time. */
-    public static Map<String, String> read(IndexerSettings job) throws IOException {
+    /**
+     * What a job's env files contain.
+     *
+     * @param variables those of all files, where later ones win
+     * @param warnings about values that an application would read differently; they contain no value
+     */
+    public record Content(Map<String, String> variables, List<String> warnings) {}
+
+    /** Reads all of a job's env files. Blocks for a limited time. */
+    public static Content read(IndexerSettings job) throws IOException {
         Map<String, String> variables = new LinkedHashMap<>();
+        List<String> warnings = new ArrayList<>();
+        List<Path> files = job.policy().envFiles().stream()
+                .map(Path.of(job.directory())::resolve)
+                .map(Path::normalize)
+                .toList();
         for (String name : job.policy().envFiles()) {
             Path file = Path.of(job.directory()).resolve(name);
-            byte[] bytes = FileContent.read(file);
-            try {
-                new EnvFile(file, FileContent.decode(bytes)).addTo(variables);
-            } catch (CharacterCodingException e) {
-                EnvFile damaged = new EnvFile(file, new String(bytes, UTF_8));
-                throw damaged.error(damaged.text.indexOf(0xFFFD), "is not valid UTF-8; save the file as UTF-8");
+            EnvFile parser = open(file);
+            parser.addTo(variables);
+            if (!parser.references.isEmpty()) {
+                warnings.add(MaskFile.places(file, parser.references) + ": ${…} is not expanded, so the job receives it"
+                        + " as written; write the value in full, or in single quotes if it is meant literally"
+                        + USE_MASK_FILE);
+            }
+            Path local = file.resolveSibling(file.getFileName() + ".local");
+            if (!files.contains(local.normalize()) && FileAccess.to(local).call(() -> Files.exists(local))) {
+                warnings.add(file + " is exported without " + local + ", so its values override those of that file;"
+                        + " list both" + USE_MASK_FILE);
             }
         }
-        return variables;
+        return new Content(variables, warnings);
+    }
+
+    private static EnvFile open(Path file) throws IOException {
+        byte[] bytes = FileContent.read(file);
+        try {
+            return new EnvFile(file, FileContent.decode(bytes));
+        } catch (CharacterCodingException e) {
+            EnvFile damaged = new EnvFile(file, new String(bytes, UTF_8));
+            throw damaged.error(damaged.text.indexOf(0xFFFD), "is not valid UTF-8; save the file as UTF-8");
+        }
     }
 
     /** Why {@code env} would not accept a variable, without its name or value; empty if it would. */
@@ -79,11 +118,17 @@ public final class EnvFile {
     private void addTo(Map<String, String> variables) throws IOException {
         while (at < text.length()) {
             int start = at;
+            int startLine = line;
             if (skip(SEVERAL)) {
                 throw error(start, "write one variable on each line");
             } else if (skip(NAME)) {
                 String name = match.group(1);
+                int valueStart = at;
                 String value = value();
+                if (text.charAt(valueStart) != '\''
+                        && REFERENCE.matcher(text).region(valueStart, at).find()) {
+                    references.add(startLine);
+                }
                 Optional<String> refusal = refusal(name, value);
                 if (!skip(END) || refusal.isPresent()) {
                     throw error(
@@ -117,16 +162,19 @@ public final class EnvFile {
 
     private boolean skip(Pattern pattern) {
         boolean found = match.usePattern(pattern).region(at, text.length()).lookingAt();
-        at = found ? match.end() : at;
+        if (found) {
+            line += (int) match.group().chars().filter(each -> each == '\n').count();
+            at = match.end();
+        }
         return found;
     }
 
     private IOException error(int position, String what) {
-        long line = 1
+        long number = 1
                 + text.chars()
                         .limit(Math.max(0, position))
                         .filter(each -> each == '\n')
                         .count();
-        return new IOException(file + ":" + line + ": " + what);
+        return new IOException(file + ":" + number + ": " + what);
     }
 }

@@ -34,7 +34,10 @@ record JobPolicyReader(Values values) {
                         .replaceAll("[\\s\\p{Cc}\\p{Zl}\\p{Zp}]+", " ")
                         .strip(),
                 values.of(id, Schema.ENV_FILE),
-                values.of(id, Schema.EARLY_TAKEOVER, inheritedEarlyTakeover));
+                values.of(id, Schema.EARLY_TAKEOVER, inheritedEarlyTakeover),
+                values.of(id, Schema.MASK_FILE),
+                values.of(id, Schema.WARN_ON_OUTPUT),
+                values.of(id, Schema.FAILURES));
     }
 
     private static List<Schedule> afterFirst(List<CronExpression> expressions, ZoneId zone) {

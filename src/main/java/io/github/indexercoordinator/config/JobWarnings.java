@@ -32,6 +32,12 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         if (!job.hasCommand() && job.policy().expectSchedule().isPresent()) {
             notForPrefixedLine(job.id(), Schema.NODES, List.of(), "put the line only in the crontabs of those servers");
         }
+        if (!job.hasCommand() && setsOtherThan(job.id(), Schema.WARN_ON_OUTPUT, false)) {
+            values.warn(
+                    Schema.WARN_ON_OUTPUT.of(job.id()),
+                    "has no effect on a job without a command; cron mails the output of a prefixed line, and a Java"
+                            + " handler has none");
+        }
         String path = values.origin(job.id(), Schema.COMMAND);
         if (job.hasCommand()) {
             checkCommand(job, path);

@@ -45,10 +45,13 @@ final class Types {
     }
 
     /** A duration, or the word {@code auto}, which is read as empty. */
-    static ValueType<Optional<Duration>> durationOrAutomatic() {
-        return ValueType.scalar(
-                text -> text.equalsIgnoreCase("auto") ? Optional.empty() : Optional.of(Durations.read(text)),
-                value -> value.map(Durations::show).orElse("auto"));
+    static <T> ValueType<Optional<T>> orAutomatic(ValueType<T> type) {
+        return new ValueType<>(
+                type.form(),
+                given -> single(given).text().strip().equalsIgnoreCase("auto")
+                        ? Optional.empty()
+                        : Optional.of(type.read(given)),
+                value -> value.map(type::show).orElse("auto"));
     }
 
     static ValueType<Duration> durationFrom(Duration shortest) {

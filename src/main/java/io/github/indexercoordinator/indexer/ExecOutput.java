@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.ShortOutput;
@@ -43,11 +44,12 @@ public final class ExecOutput implements OutputLines.Receiver {
         return redactor.maskableLength(unfinished);
     }
 
-    /** Also masks the secrets in a job's env files, which the command may read by itself. Blocks for a limited time. */
+    /** Also masks the secrets in a job's env and mask files, which the command may read. Blocks for a limited time. */
     public void hideEnvFilesOf(IndexerSettings job) {
+        Redactor known = redactor.withSecrets(MaskFile.read(job).secrets());
+        redactor = known;
         try {
-            Redactor known = redactor;
-            redactor = known.with(EnvFile.read(job));
+            redactor = known.with(EnvFile.read(job).variables());
         } catch (IOException notForThisUser) {
             // The command needs no env file, and cannot print one that it cannot read.
         }

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.event.CoordinatorEvent;
@@ -18,6 +19,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Interruptions;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockTerms;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -178,13 +181,16 @@ final class Run implements Lease.Listener {
 
     /** Reads on another thread, because heartbeats must not wait for a hung mount. */
     private Future<Void> readEnvFiles() {
-        if (!settings.hasCommand() || settings.policy().envFiles().isEmpty()) {
+        if (!settings.hasCommand()
+                || (settings.policy().envFiles().isEmpty()
+                        && settings.policy().maskFiles().isEmpty())) {
             return Future.succeededFuture();
         }
         Future<Map<String, String>> read = Future.fromCompletionStage(FileAccess.inBackground(() -> {
-            Map<String, String> variables = EnvFile.read(settings);
-            output.hide(variables);
-            return variables;
+            output.hide(MaskFile.read(settings));
+            EnvFile.Content content = EnvFile.read(settings);
+            output.hide(content);
+            return content.variables();
         }));
         return host.onContext(read).transform(variables -> {
             if (variables.failed()) {
@@ -402,7 +408,10 @@ final class Run implements Lease.Listener {
         Settlement settlement =
                 settle(ended, outcome).with(indexes, ended, resources.peers().dependentsOf());
         CoordinatorEvent event = settlement.addTo(released);
-        return work.release(ended, worked, settlement.change(), events.announcement(run(), event))
+        Optional<String> unexpected = settings.policy().warnOnOutput() ? output.notableLine() : Optional.empty();
+        UnaryOperator<Ledger> record =
+                ledger -> UnexpectedOutput.update(settlement.change().apply(ledger), ended, unexpected);
+        return work.release(ended, worked, record, events.announcement(run(), event))
                 .compose(announced -> {
                     resources.publisher().publish(event, announced);
                     return Future.succeededFuture();

@@ -1,12 +1,13 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.config.EnvFile;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.guard.OutputLines;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -25,6 +26,7 @@ final class RunOutput implements OutputLines.Receiver {
     private final Consumer<String> history;
     private final OutputTail tail;
     private volatile Redactor redactor;
+    private volatile String lastLine = "";
 
     /** @param unmasked receives each line as it was printed */
     RunOutput(RunStart run, RunResources resources, Consumer<String> unmasked) {
@@ -40,6 +42,9 @@ final class RunOutput implements OutputLines.Receiver {
     public void accept(String line) {
         String masked = masked(line);
         keep(masked);
+        if (!PrintableText.withoutColors(masked).isBlank()) {
+            lastLine = masked;
+        }
         unmasked.accept(line);
         if (outputs.logged()) {
             log(Level.INFO).log(masked);
@@ -77,9 +82,16 @@ final class RunOutput implements OutputLines.Receiver {
         return masked.equals(shown) ? line : masked;
     }
 
-    /** Also masks the secrets among these variables. */
-    void hide(Map<String, String> variables) {
-        redactor = redactor.with(variables);
+    /** Also masks the secrets of the job's env files, and logs the warnings about them. */
+    void hide(EnvFile.Content files) {
+        redactor = redactor.with(files.variables());
+        files.warnings().forEach(warning -> log(Level.WARN).log("envFile " + warning));
+    }
+
+    /** The same for its mask files. */
+    void hide(MaskFile files) {
+        redactor = redactor.withSecrets(files.secrets());
+        files.warnings().forEach(warning -> log(Level.WARN).log("maskFile " + warning));
     }
 
     /** Adds a line that is already masked. */
@@ -97,6 +109,13 @@ final class RunOutput implements OutputLines.Receiver {
     /** The line that best explains a failure; may be empty. */
     String errorLine() {
         return ErrorLine.of(outputs.of(run.id()).orElse(""));
+    }
+
+    /** The error or the last line that the command has printed; empty if it has printed only blank lines. */
+    Optional<String> notableLine() {
+        return lastLine.isEmpty()
+                ? Optional.empty()
+                : Optional.of(errorLine()).filter(line -> !line.isEmpty()).or(() -> Optional.of(lastLine));
     }
 
     /** A log entry that appears with the run's output. */

@@ -73,9 +73,35 @@ final class EnvFileTest {
                 .isEqualTo("***");
     }
 
+    @Test
+    void referenceOutsideSingleQuotesCausesAWarning() throws Exception {
+        String text = "A='${hunter2}\n'\nB=\"mysql://app@${A}/hunter2\"\n# ${C}\nD=\"\\${A}\"\nE=${A}\nF=1 # ${A}";
+
+        assertThat(content(text, ".env").warnings())
+                .singleElement()
+                .asString()
+                .startsWith(folder.resolve(".env") + ":3, 6: ")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void localFileThatIsLeftOutCausesAWarning() throws Exception {
+        new LoadedConfiguration(folder).write(".env.local", "APP_ENV=prod");
+
+        assertThat(content("APP_ENV=dev", ".env").warnings())
+                .singleElement()
+                .asString()
+                .contains(".env.local", "maskFile");
+        assertThat(content("APP_ENV=dev", "[.env, ./.env.local]").warnings()).isEmpty();
+    }
+
     private Map<String, String> read(String text) throws IOException {
+        return content(text, ".env").variables();
+    }
+
+    private EnvFile.Content content(String text, String files) throws IOException {
         LoadedConfiguration load = new LoadedConfiguration(folder);
         load.write(".env", text);
-        return EnvFile.read(load.indexer("a", "jobs: { a: { directory: '" + folder + "', envFile: .env } }"));
+        return EnvFile.read(load.indexer("a", "jobs: { a: { directory: '" + folder + "', envFile: " + files + " } }"));
     }
 }

@@ -44,7 +44,9 @@ class ShippedConfigurationTest {
 
     /** An active {@code shell: sh} would silence warnings, and the previous release refuses the job and lock keys. */
     private static boolean isCommentedOut(Key<?> key) {
-        return key.path().matches("mysql\\..*|lock\\.earlyTakeover|defaults\\.(shell|envFile|enabled|description)");
+        return key.path()
+                .matches("mysql\\..*|lock\\.earlyTakeover"
+                        + "|defaults\\.(shell|envFile|maskFile|warnOnOutput|failures|enabled|description)");
     }
 
     @Test

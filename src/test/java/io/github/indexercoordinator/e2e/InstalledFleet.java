@@ -268,8 +268,7 @@ final class InstalledFleet {
 
     /** Each notified problem, such as {@code opened failing feed: feed failed on web1}. */
     List<String> notifications() {
-        return webhook.requests("/hook").stream()
-                .map(NotificationSink.Request::body)
+        return payloads().stream()
                 .flatMap(message -> message.getJsonArray("problems").stream()
                         .map(JsonObject.class::cast)
                         .map(problem -> "%s %s %s: %s"
@@ -278,6 +277,12 @@ final class InstalledFleet {
                                         problem.getString("kind"),
                                         problem.getString("subject"),
                                         problem.getString("summary"))))
+                .toList();
+    }
+
+    List<JsonObject> payloads() {
+        return webhook.requests("/hook").stream()
+                .map(NotificationSink.Request::body)
                 .toList();
     }
 

@@ -83,6 +83,15 @@ public final class FileContent {
         return bytes;
     }
 
+    /** Like {@link #decode}, but with replacement characters for invalid bytes. */
+    public static String decodeLeniently(byte[] bytes) {
+        try {
+            return decode(bytes);
+        } catch (CharacterCodingException notUnicode) {
+            return new String(bytes, StandardCharsets.UTF_8);
+        }
+    }
+
     /** Decodes UTF-8, or UTF-16 with a byte order mark as Windows tools write it. The mark is dropped. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
         int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();

@@ -16,6 +16,7 @@ public enum ProblemKind {
     MISSED_RUN,
     INTERRUPTED,
     KILLED_CHILDREN,
+    UNEXPECTED_OUTPUT,
     EXEC_FAILED,
     OVERLAP,
     RESTORED_RUN,

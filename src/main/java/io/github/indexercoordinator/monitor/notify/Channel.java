@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
  *
  * @param id the same on every node that has this target; reveals no secret
  * @param name identifies the target in messages; reveals no secret
+ * @param readByPeople true for mail and chat, and false for webhooks and commands
  * @param smallestBatch the number of simultaneous problems from which they share one message
  * @param transport completes within {@link #TIMEOUT}, successfully only if the target accepted the message. The result
  *     names the recipients that it rejected, if any.
@@ -28,6 +29,7 @@ import java.util.function.UnaryOperator;
 record Channel(
         String id,
         String name,
+        boolean readByPeople,
         int smallestBatch,
         Function<Notification, Future<Optional<String>>> transport,
         Optional<MailDelivery> mail) {
@@ -36,8 +38,9 @@ record Channel(
     /** Programs track problems one by one, so they receive a batch only for a real burst. */
     private static final int PROGRAM_BATCH = 5;
 
+    /** A channel to a program. */
     Channel(String id, String name, int smallestBatch, Function<Notification, Future<Optional<String>>> transport) {
-        this(id, name, smallestBatch, transport, Optional.empty());
+        this(id, name, /* readByPeople= */ false, smallestBatch, transport, Optional.empty());
     }
 
     /** @param mask hides the known secrets in a target's reply */
@@ -58,9 +61,11 @@ record Channel(
             return new Channel(
                     idOf("slack " + url),
                     "slack " + Redactor.webhook(url),
+                    /* readByPeople= */ true,
                     1,
                     message -> http.send(url, Map.of(), text.get().forSlack(message))
-                            .map(Optional.empty()));
+                            .map(Optional.empty()),
+                    Optional.empty());
         }
         if (target instanceof NotifySettings.Mail mail) {
             // Nodes may use their own relay and sender address for the same recipients.
@@ -69,6 +74,7 @@ record Channel(
             return new Channel(
                     idOf(name),
                     name,
+                    /* readByPeople= */ true,
                     1,
                     message -> delivery.send(
                             new MailTransport.Mail(message.title(), text.get().forMail(message))),
@@ -86,7 +92,9 @@ record Channel(
 
     /** The channel of a second or later target with the same address, such as one with a different filter. */
     Channel repeated(int earlier) {
-        return earlier == 0 ? this : new Channel(idOf(id + earlier), name, smallestBatch, transport, mail);
+        return earlier == 0
+                ? this
+                : new Channel(idOf(id + earlier), name, readByPeople, smallestBatch, transport, mail);
     }
 
     /** Never throws. Fails with a {@link DeliveryException}. */

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.notify;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
@@ -16,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the details of each job's last failed run from its node to the node that sends the message. They are kept in a
- * shared record, so this also works without Redis. Thread-safe.
+ * Passes the details of each job's last run that failed or had unexpected output to the node that sends the message.
+ * They are kept in a shared record, so this also works without Redis. Thread-safe.
  *
  * @param outputs the masked output of one of this node's runs, by its id
  */
@@ -39,12 +40,18 @@ public record FailedRuns(
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
         Configuration current = configuration.current();
-        if (event instanceof Released end
-                && end.failed()
-                && !current.notifications().targets().isEmpty()) {
+        if (event instanceof Released end && !current.notifications().targets().isEmpty()) {
+            IndexerSettings job = current.indexers().get(end.indexerId());
+            if (!end.failed()
+                    && !(end.succeeded() && job != null && job.policy().warnOnOutput())) {
+                return;
+            }
             String output = current.events().outputTail() == 0
                     ? ""
                     : outputs.apply(end.run().runId()).orElse("");
+            if (end.succeeded() && output.isBlank()) {
+                return;
+            }
             store(records, end, output)
                     .onFailure(cause -> LOG.debug("the details of a failed run were not stored", cause));
         }

@@ -89,6 +89,18 @@ final class Incidents {
                 .toList();
     }
 
+    /** Closes the replaced problems without a message, because people would take "resolved" for a recovery. */
+    void closeReplaced(Instant now, Duration remind) {
+        due(Notification.Status.RESOLVED, now, remind).stream()
+                .filter(item -> item.ending()
+                        .filter(end -> end.resolution() == Resolution.REPLACED
+                                && end.cancelledBy().isEmpty())
+                        .isPresent())
+                .map(Notification.Item::problem)
+                .forEach(problem -> find(problem)
+                        .ifPresent(incident -> incident.delivered(Notification.Status.RESOLVED, problem, now)));
+    }
+
     void delivered(Notification message, Instant now) {
         message.problems()
                 .forEach(sent -> find(sent).ifPresent(incident -> incident.delivered(message.status(), sent, now)));

@@ -195,6 +195,9 @@ final class TargetNotifier {
     }
 
     private Future<Void> sendNext(Incidents incidents, Duration remind) {
+        if (channel.readByPeople()) {
+            incidents.closeReplaced(clock.instant(), remind);
+        }
         Optional<Notification> due = next(incidents, remind);
         if (due.isEmpty()) {
             return Future.succeededFuture();

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.ExecMessages;
+import io.github.indexercoordinator.indexer.RecentFailures;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.CapturedFailure;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -21,7 +22,9 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.store.StoreConnections;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** A job's last run failed for good, or the job keeps failing on one node while it succeeds on others. */
 final class FailingRule implements HealthRule {
@@ -48,10 +51,12 @@ final class FailingRule implements HealthRule {
             if (job.runs().failures().stream().anyMatch(failure -> awaitsStartCheck(failure, fleet.at()))) {
                 findings.unknown(job.name());
             }
-            job.runs().failures().stream()
+            List<RunStats.NodeFailure> persistent = job.runs().failures().stream()
                     .filter(failure -> persists(failure, job, fleet))
-                    .findFirst()
-                    .ifPresent(failure -> findings.report(failsOnOneNode(job, failure, fleet)));
+                    .toList();
+            if (!persistent.isEmpty() && !hasFailedElsewhere(persistent, job, fleet)) {
+                findings.report(failsOnSomeNodes(job, persistent, fleet));
+            }
         }
     }
 
@@ -95,7 +100,11 @@ final class FailingRule implements HealthRule {
                 ? ""
                 : failures.error().text();
         String summary = job.name() + " failed" + times + " on " + failures.node() + execResult + cause(last);
-        return Problem.critical(kind(), job.name(), summary, remedy(job, failures.node(), failures.runId(), fleet))
+        return Problem.critical(
+                        kind(),
+                        job.name(),
+                        summary,
+                        remedy(job, failures.node(), failures.runId(), fleet, OutputAdvice.whyMissing(job)))
                 .withSince(Instant.ofEpochMilli(failures.sinceMillis()))
                 .withOutput(capturedError(job, failures.runId()).orElse(error))
                 .withRun(failures.runId())
@@ -154,10 +163,24 @@ final class FailingRule implements HealthRule {
                 && failure.at().plus(NODE_FAILURE_SHOWN).isAfter(fleet.at());
     }
 
-    private Problem failsOnOneNode(JobStatus job, RunStats.NodeFailure failure, FleetSnapshot fleet) {
-        String summary = job.name() + " fails on " + failure.node() + " only"
+    /** A job whose first attempts often fail is not specific to a node, unless the node cannot start it at all. */
+    private static boolean hasFailedElsewhere(
+            List<RunStats.NodeFailure> persistent, JobStatus job, FleetSnapshot fleet) {
+        return persistent.stream().allMatch(failure -> failure.detail().isEmpty())
+                && RecentFailures.in(job.lock().ledger()).entrySet().stream()
+                        .filter(other -> persistent.stream()
+                                .noneMatch(failure -> failure.node().equals(other.getKey())))
+                        .anyMatch(other ->
+                                other.getValue().plus(NODE_FAILURE_SHOWN).isAfter(fleet.at()));
+    }
+
+    private Problem failsOnSomeNodes(JobStatus job, List<RunStats.NodeFailure> failures, FleetSnapshot fleet) {
+        RunStats.NodeFailure failure = failures.get(0);
+        String nodes =
+                failures.stream().map(RunStats.NodeFailure::node).sorted().collect(Collectors.joining(" and "));
+        String summary = job.name() + " fails on " + nodes + " only"
                 + (failure.detail().isEmpty() ? "" : ": " + failure.detail());
-        return Problem.warning(kind(), job.name(), summary, remedy(job, failure.node(), failure.runId(), fleet))
+        return Problem.warning(kind(), job.name(), summary, remedy(job, failure.node(), failure.runId(), fleet, ""))
                 .withSince(failure.since())
                 .withOutput(capturedError(job, failure.runId()).orElse(failure.error()))
                 .withRun(failure.runId())
@@ -168,10 +191,10 @@ final class FailingRule implements HealthRule {
         return CapturedFailure.of(job.lock().ledger(), runId).map(CapturedFailure::errorLine);
     }
 
-    private static String remedy(JobStatus job, String node, String runId, FleetSnapshot fleet) {
-        String logs = "indexer-coordinator logs " + job.name() + (runId.isEmpty() ? "" : " --run=" + runId);
+    /** @param hint precedes the advice for a run of a node */
+    private static String remedy(JobStatus job, String node, String runId, FleetSnapshot fleet, String hint) {
         if (capturedError(job, runId).isPresent()) {
-            return logs;
+            return OutputAdvice.logs(job, runId);
         }
         if (job.runs().failureOn(node).filter(RunStats.NodeFailure::byExec).isPresent()) {
             return "It ran under exec, so " + ExecMessages.whereOutputWent(node)
@@ -180,10 +203,7 @@ final class FailingRule implements HealthRule {
                             ? ". With exec --capture, this message includes its last lines"
                             : "");
         }
-        return fleet.outputOnlyOn(node)
-                        .filter(only -> StoreConnections.hasSharedStore(fleet.configuration()))
-                        .map(only -> "The output is on " + only + ". Run there: ")
-                        .orElse("")
-                + logs;
+        return hint
+                + OutputAdvice.locate(job, node, runId, fleet, hint.isEmpty() ? "" : "For the stored output, run: ");
     }
 }

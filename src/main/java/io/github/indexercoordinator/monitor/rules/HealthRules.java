@@ -41,6 +41,7 @@ public final class HealthRules {
             new InterruptedRule(),
             new FailingRule(),
             new KilledChildrenRule(),
+            new UnexpectedOutputRule(),
             new HungRule(),
             new HungExecRule(),
             new OverdueRule(),

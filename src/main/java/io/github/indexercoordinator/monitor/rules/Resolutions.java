@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.rules;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.indexer.UnexpectedOutput;
 import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.KilledChildren;
@@ -61,6 +62,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                                 recoveredOrExpired(KilledChildren.in(job.lock().ledger())
                                         .filter(KilledChildren::cleared)
                                         .isPresent())));
+            case UNEXPECTED_OUTPUT -> ofJob(ended, Resolutions::ofUnexpectedOutput);
             case PING_FAILED ->
                 ofJob(
                         ended,
@@ -118,6 +120,15 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 .filter(at -> of(ended) == Resolution.REMOVED)
                 .map(at -> "an operator")
                 .findFirst();
+    }
+
+    private static Resolution ofUnexpectedOutput(JobStatus job) {
+        boolean wasSilent = UnexpectedOutput.in(job.lock().ledger())
+                .filter(UnexpectedOutput::cleared)
+                .isPresent();
+        return job.settings().policy().warnOnOutput()
+                ? unlessStoreIsMissing(job.lock(), recoveredOrExpired(wasSilent))
+                : Resolution.REMOVED;
     }
 
     /** A ledger that lacks a problem proves nothing while one of its copies cannot be read. */

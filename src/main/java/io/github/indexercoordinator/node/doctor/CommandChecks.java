@@ -100,7 +100,7 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
         String inherited = searchPath.isEmpty() ? ProgramFiles.DEFAULT_PATH : searchPath;
         Optional<Finding> unknownEnvironment = Optional.empty();
         try {
-            inherited = EnvFile.read(job).getOrDefault("PATH", inherited);
+            inherited = EnvFile.read(job).variables().getOrDefault("PATH", inherited);
         } catch (IOException | InvalidPathException e) {
             // Operators are often not meant to read these files.
             unknownEnvironment = Optional.of(

@@ -44,6 +44,7 @@ final class TargetNotifierTest {
     private final Map<Instant, Runnable> timeouts = new HashMap<>();
     private Predicate<Problem> wanted = problem -> true;
     private Duration remind = NotifySettings.DEFAULT.remind();
+    private Resolution resolution = Resolution.RECOVERED;
     private Optional<Duration> refusal = Optional.empty();
     private Optional<String> rejected = Optional.empty();
 
@@ -58,6 +59,21 @@ final class TargetNotifierTest {
         assertThat(RecordingNotifier.TEXT.forMail(received.get(1)))
                 .contains("Resolved: redis is back after 28 s.")
                 .doesNotContain("is down");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void onlyProgramsHearThatAProblemWasReplaced(boolean readByPeople, int resolved) {
+        nodes.clear();
+        nodes.add(node("web1", readByPeople));
+        resolution = Resolution.REPLACED;
+        pass(10, Problem.warning(ProblemKind.HUNG, "feed", "feed hangs.", ""));
+        pass(60, failing("feed", 1));
+        assertThat(messages()).filteredOn("resolved feed"::equals).hasSize(resolved);
+
+        resolution = Resolution.RECOVERED;
+        pass(60);
+        assertThat(messages()).filteredOn("resolved feed"::equals).hasSize(resolved + 1);
     }
 
     @Test
@@ -331,7 +347,7 @@ final class TargetNotifierTest {
                         false,
                         false,
                         List.of(event),
-                        ended -> Resolution.RECOVERED,
+                        ended -> resolution,
                         ended -> Optional.empty()));
         pass(120);
 
@@ -381,8 +397,12 @@ final class TargetNotifierTest {
     }
 
     private TargetNotifier node(String name) {
+        return node(name, /* readByPeople= */ false);
+    }
+
+    private TargetNotifier node(String name, boolean readByPeople) {
         return new TargetNotifier(
-                new Channel("abc", "hook", 5, message -> receive(name, message)),
+                new Channel("abc", "hook", readByPeople, 5, message -> receive(name, message), Optional.empty()),
                 records,
                 Future::succeededFuture,
                 name,
@@ -433,7 +453,7 @@ final class TargetNotifierTest {
                 quorumLost,
                 /* heartbeatSkipped= */ false,
                 List.of(),
-                ended -> Resolution.RECOVERED,
+                ended -> resolution,
                 ended -> Optional.empty());
     }
 

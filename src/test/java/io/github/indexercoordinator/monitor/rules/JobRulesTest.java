@@ -156,6 +156,7 @@ final class JobRulesTest {
             2- 1+          | ''
             1- 2- 2- 1+    | ''
             3- 1+ 3- 1+    | ''
+            1- 2+ 1- 1+ 2- 1+ 2- 1+ | ''
             """)
     void failuresAreAttributedToTheJobOrToOneNode(String runs, String summary) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
@@ -173,6 +174,26 @@ final class JobRulesTest {
         assertThat(problems)
                 .allMatch(problem -> problem.output().contains("hunter2")
                         && !problem.remedy().contains("hunter2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            bin/feed >> log 2>&1 | failed    | exit code 1 | The command redirects
+            bin/feed 2>> log     | failed    | Starting    | The command redirects
+            bin/feed > feed.xml  | failed    | disk full   | indexer-coordinator logs
+            bin/feed 2>&1        | failed    | exit code 1 | indexer-coordinator logs
+            python3 feed.py      | timed-out | ''          | It printed nothing
+            """)
+    void remedySaysWhyOutputIsMissing(String command, String outcome, String error, String remedy) throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("command: '" + command + "'");
+        fleet.error = error;
+        fleet.ran("web1", "cli", outcome, Duration.ofMinutes(1));
+
+        assertThat(fleet.report().problems())
+                .singleElement()
+                .extracting(Problem::remedy)
+                .asString()
+                .startsWith(remedy);
     }
 
     @Test

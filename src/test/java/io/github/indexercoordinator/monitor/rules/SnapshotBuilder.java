@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.indexer.RecentFailures;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
@@ -51,10 +52,12 @@ final class SnapshotBuilder {
     final Map<String, String> unreadStores = new HashMap<>();
     final List<StoreStatus> otherStores = new ArrayList<>();
     SharedLocks sharedLocks = SharedLocks.UNKNOWN;
+    String error = "password=hunter2";
     UnaryOperator<Ledger> ledgerChange = UnaryOperator.identity();
 
     private final Map<String, Membership.Sighting> nodes = new TreeMap<>();
     private final Map<String, SettingDigests> settings = new HashMap<>();
+    private Ledger fields = Ledger.NONE;
     private LastRun last = LastRun.NONE;
     private RunStats runs = RunStats.NONE;
     private Optional<Holder> holder = Optional.empty();
@@ -96,8 +99,9 @@ final class SnapshotBuilder {
         last = last.ended(
                 RunOutcome.of(outcome), "", NOW.minus(ago).plusSeconds(10).toEpochMilli());
         if (outcome.equals("failed")) {
-            last = last.withError("password=hunter2");
+            last = last.withError(error);
         }
+        fields = RecentFailures.update(fields, last);
         runs = runs.including(last.info());
     }
 
@@ -141,7 +145,7 @@ final class SnapshotBuilder {
         IndexerSettings job = requireNonNull(configuration.indexers().get("price"));
         long settled = holder.isPresent() ? 0 : last.fence();
         Ledger ledger = ledgerChange.apply(
-                new Ledger(last, last.fence(), settled, Ledger.NONE.nextTrigger(), pause, Map.of(), Map.of()));
+                new Ledger(last, last.fence(), settled, Ledger.NONE.nextTrigger(), pause, Map.of(), fields.fields()));
         LockStatus lock = new LockStatus(
                 "price", ledger, NOW.toEpochMilli() * 1000, Map.of("redis", holder), Map.of(), unreadStores);
         JobStatus status = new JobStatus(

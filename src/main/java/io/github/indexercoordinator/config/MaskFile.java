@@ -1,0 +1,171 @@
+package io.github.indexercoordinator.config;
+
+import io.github.indexercoordinator.config.host.FileContent;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the secrets in a job's {@code maskFile}. The dialects of dotenv, Compose, systemd and INI files disagree about
+ * comments, escapes and references, so every reading of a value counts.
+ */
+public final class MaskFile {
+    private static final Pattern IGNORED = Pattern.compile(
+            "[\\h\\x{FEFF}]*+(?:(?:[#;]|//).*+|\\[[^\\n]*]|set [-+]a|(?:export\\h++)?[\\w.-]++|export(?:\\h++\\w++)++)?\\h*+\\n",
+            Pattern.UNIX_LINES);
+    private static final Pattern NAME =
+            Pattern.compile("[\\h\\x{FEFF}]*+(?:export\\h++)?([\\p{L}\\w.\\[\\]-]++)\\h*+(?:=|:(?=\\s))\\h*+");
+    private static final String END = "[;,]?\\h*+(?:[#;][^\\n]*+)?\\n";
+    private static final Pattern QUOTED = Pattern.compile("(?s)(?:"
+            + "'((?:[^']++|'\\\\''|'\"'\"')*+)'|'((?:[^'\\\\]++|\\\\.)*+)'"
+            + "|\"((?:[^\"\\\\]++|\\\\.)*+)\"|\"([^\"]*+)\"|`([^`]*+)`)" + END);
+    private static final Pattern UNQUOTED =
+            Pattern.compile("(?!['\"])((?:[^\\\\\\n]++|\\\\(?!\\n[\\w.]+=)\\n|\\\\)*+)\\n");
+    private static final Pattern REST_OF_LINE = Pattern.compile("[^\\n]*+\\n");
+    private static final Pattern REFERENCE = Pattern.compile("\\$(?:\\{([\\w.]++)(?::?-([^}]*+))?}|(\\w++))");
+
+    /** References can double a value's length with each line. */
+    private static final int MAX_EXPANDED_LENGTH = 8_192;
+
+    private static final int MAX_PLACES = 5;
+
+    private final Set<String> secrets = new HashSet<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<String, String> earlier = new HashMap<>();
+    private boolean denied;
+
+    private MaskFile() {}
+
+    /** Reads all of a job's mask files. Never fails, and blocks for a limited time. */
+    public static MaskFile read(IndexerSettings job) {
+        MaskFile all = new MaskFile();
+        for (String name : job.policy().maskFiles()) {
+            try {
+                Path file = Path.of(job.directory()).resolve(name);
+                // Output is decoded in the same way, so a secret in a different encoding is still found.
+                all.add(file, FileContent.decodeLeniently(FileContent.read(file)));
+            } catch (IOException | InvalidPathException unreadable) {
+                all.denied |= unreadable instanceof FileContent.Unreadable file && file.isDenied();
+                all.warnings.add(unreadable.getMessage() + ", so its secrets are not masked");
+            }
+        }
+        return all;
+    }
+
+    public Set<String> secrets() {
+        return secrets;
+    }
+
+    /** About the files and lines that could not be read. They contain no text of a file. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    /** Whether this user lacks the permission to read one of the files. */
+    public boolean wasDenied() {
+        return denied;
+    }
+
+    /** A file with the first of these line numbers, such as {@code .env:3, 7}. */
+    static String places(Path file, List<Integer> lines) {
+        return lines.stream().limit(MAX_PLACES).map(String::valueOf).collect(Collectors.joining(", ", file + ":", ""))
+                + (lines.size() > MAX_PLACES ? " and " + (lines.size() - MAX_PLACES) + " more lines" : "");
+    }
+
+    private void add(Path file, String content) {
+        String text = content.replaceAll("\\r\\n?", "\n") + "\n";
+        List<Integer> skipped = new ArrayList<>();
+        int line = 1;
+        for (int at = 0; at < text.length(); ) {
+            int start = at;
+            Optional<Matcher> read = match(IGNORED, text, start)
+                    .or(() -> match(NAME, text, start).flatMap(name -> addVariable(name.group(1), text, name.end())));
+            if (read.isEmpty()) {
+                skipped.add(line);
+            }
+            at = read.or(() -> match(REST_OF_LINE, text, start))
+                    .map(Matcher::end)
+                    .orElse(text.length());
+            line += (int) text.substring(start, at)
+                    .chars()
+                    .filter(each -> each == '\n')
+                    .count();
+        }
+        if (!skipped.isEmpty()) {
+            warnings.add(places(file, skipped)
+                    + ": expected NAME=value with closed quotes, so a secret there is not masked");
+        }
+    }
+
+    /** Returns the match of the value and the rest of its line; empty if it is malformed. */
+    private Optional<Matcher> addVariable(String name, String text, int start) {
+        Optional<Matcher> quoted = match(QUOTED, text, start);
+        Optional<Matcher> match = quoted.or(() -> match(UNQUOTED, text, start));
+        match.ifPresent(found -> {
+            String written = Stream.iterate(1, group -> group + 1)
+                    .filter(group -> found.group(group) != null)
+                    .findFirst()
+                    .map(found::group)
+                    .orElseThrow();
+            List<String> readings = quoted.isPresent() ? ofQuoted(written) : ofUnquoted(written);
+            String expanded = expand(readings.get(0));
+            earlier.put(name, expanded);
+            Stream.concat(readings.stream(), Stream.of(expanded))
+                    .distinct()
+                    .forEach(value -> secrets.addAll(SecretRules.inVariable(name.replace('.', '_'), value)));
+        });
+        return match;
+    }
+
+    /** The most common reading comes first. */
+    private static List<String> ofQuoted(String written) {
+        return List.of(
+                written.replaceAll("\\\\([\"\\\\$`])", "$1"),
+                written,
+                written.replace("'\\''", "'").replace("'\"'\"'", "'").replace("\\'", "'"),
+                written.replace("\\\n", "").replace("\\t", "\t").replace("\\r", ""),
+                written.replace("$$", "$"));
+    }
+
+    private static List<String> ofUnquoted(String written) {
+        String joined = written.replace("\\\n", "");
+        String withoutComment = joined.split("\\h#", 2)[0].strip();
+        return List.of(
+                withoutComment,
+                written.strip(),
+                joined.strip(),
+                joined.split("#", 2)[0].strip(),
+                joined.split(";", 2)[0].strip(),
+                withoutComment.replaceAll("\\\\(.)", "$1"),
+                withoutComment.replace("$$", "$"),
+                withoutComment.replaceAll("^[“„‘\\h]|[”“’\\h]$", ""));
+    }
+
+    private String expand(String value) {
+        StringBuilder result = new StringBuilder();
+        Matcher reference = REFERENCE.matcher(value);
+        while (result.length() <= MAX_EXPANDED_LENGTH && reference.find()) {
+            String name = reference.group(1) == null ? reference.group(3) : reference.group(1);
+            String otherwise = reference.group(2) == null ? reference.group() : reference.group(2);
+            reference.appendReplacement(result, Matcher.quoteReplacement(earlier.getOrDefault(name, otherwise)));
+        }
+        return result.length() > MAX_EXPANDED_LENGTH
+                ? value
+                : reference.appendTail(result).toString();
+    }
+
+    private static Optional<Matcher> match(Pattern pattern, String text, int start) {
+        return Optional.of(pattern.matcher(text).region(start, text.length())).filter(Matcher::lookingAt);
+    }
+}

@@ -1,0 +1,44 @@
+package io.github.indexercoordinator.monitor.rules;
+
+import io.github.indexercoordinator.config.command.Redirections;
+import io.github.indexercoordinator.config.command.ShellLine;
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
+import io.github.indexercoordinator.store.StoreConnections;
+
+/** The part of a problem's remedy that says where the output of a run is. */
+final class OutputAdvice {
+    private OutputAdvice() {}
+
+    static String logs(JobStatus job, String runId) {
+        return "indexer-coordinator logs " + job.name() + (runId.isEmpty() ? "" : " --run=" + runId);
+    }
+
+    /** @param introduction precedes the command if it works on any server */
+    static String locate(JobStatus job, String node, String runId, FleetSnapshot fleet, String introduction) {
+        return fleet.outputOnlyOn(node)
+                        .filter(only -> StoreConnections.hasSharedStore(fleet.configuration()))
+                        .map(only -> "The output is on " + only + ". Run there: ")
+                        .orElse(introduction)
+                + logs(job, runId);
+    }
+
+    /** Why the stored output may not explain the job's last failure; empty if nothing suggests that. */
+    static String whyMissing(JobStatus job) {
+        RunInfo last = job.lastRun();
+        String error = last.failures().error().text();
+        boolean silent = error.isEmpty() || error.matches("exit code \\d+");
+        if (ShellLine.in(job.settings().command())
+                .filter(line -> silent ? Redirections.divertsOutput(line) : Redirections.divertsErrors(line))
+                .isPresent()) {
+            return "The command redirects its output, so look in that file on "
+                    + last.failures().node() + ", or remove the redirection. ";
+        }
+        return silent && job.settings().hasCommand() && last.outcome().equals(RunOutcome.TIMED_OUT)
+                ? "It printed nothing, which can mean that its output was buffered; for Python, add PYTHONUNBUFFERED: 1"
+                        + " to the job's env. "
+                : "";
+    }
+}

@@ -1,0 +1,97 @@
+package io.github.indexercoordinator.config;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class MaskFileTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        export DB_PASSWORD=hunter2 # note                       ¦ hunter2
+        DB_PASSWORD=hunter2#note                                ¦ hunter2
+        DB_PASSWORD=hun#ter2                                    ¦ hun#ter2
+        database.default.password = hunter2                     ¦ hunter2
+        [db]⏎; note⏎password = hunter2 ; note                   ¦ hunter2
+        NAME⏎API_TOKEN: 'hunter2'                               ¦ hunter2
+        API_TOKEN=hunt\\⏎er2                                    ¦ hunter2
+        DIRECTORY=C:\\⏎API_TOKEN=hunter2                        ¦ hunter2
+        API_TOKEN=`hunter2`                                     ¦ hunter2
+        API_TOKEN="hun\\"ter2"                                  ¦ hun"ter2
+        API_TOKEN='hun\\'ter2'                                  ¦ hun'ter2
+        API_TOKEN=hun$$ter2                                     ¦ hun$ter2
+        PRIVATE_KEY="BEGIN⏎hunter2⏎END"                         ¦ hunter2
+        API_TOKEN=hunter2⏎API_TOKEN=other                       ¦ hunter2
+        A=hunter2⏎DATABASE_URL="mysql://app:${A}@${HOST}/shop"  ¦ hunter2
+        API_TOKEN=${UNSET:-hunter2}                             ¦ hunter2
+        INDEXER_ID=1⏎PATH=$PATH:/opt⏎NONCE_SALT=hunter2         ¦ hunter2
+        """)
+    void secretOfAnyDialectIsMasked(String text, String secret) throws Exception {
+        for (byte[] bytes : new byte[][] {
+            text.replace('⏎', '\n').getBytes(ISO_8859_1),
+            (text + "⏎").replace("⏎", "\r\n").getBytes(UTF_16)
+        }) {
+            MaskFile file = read(bytes);
+
+            assertThat(file.warnings()).isEmpty();
+            assertThat(masked(file, "<" + secret + "> shop")).isEqualTo("<***> shop");
+        }
+    }
+
+    @Test
+    void malformedLinesAreNamedAndSkipped() throws Exception {
+        MaskFile file =
+                read("A=\"hunter1\nsome words é\nAPI_TOKEN=\"hunter2\"\nauth.username=admin\n".getBytes(ISO_8859_1));
+
+        assertThat(file.warnings())
+                .singleElement()
+                .asString()
+                .startsWith(folder.resolve(".env") + ":1, 2: ")
+                .doesNotContain("hunter");
+        assertThat(masked(file, "admin hunter2")).isEqualTo("admin ***");
+    }
+
+    @Test
+    void missingFileDoesNotHideTheOthers() throws Exception {
+        Files.writeString(folder.resolve(".env"), "API_TOKEN=hunter2");
+
+        MaskFile file = read("[.env.local, .env]");
+
+        assertThat(file.warnings()).singleElement().asString().contains(".env.local does not exist");
+        assertThat(masked(file, "hunter2")).isEqualTo("***");
+    }
+
+    @Test
+    void referencesCannotExhaustTheMemory() throws Exception {
+        String doubling =
+                IntStream.range(0, 100).mapToObj(line -> "KEY=${KEY}${KEY}").collect(Collectors.joining("\n"));
+
+        assertThat(read(("KEY=hunter2\n" + doubling).getBytes(ISO_8859_1)).secrets())
+                .contains("hunter2");
+    }
+
+    private static String masked(MaskFile file, String output) {
+        return new Redactor().withSecrets(file.secrets()).redact(output);
+    }
+
+    private MaskFile read(byte[] content) throws Exception {
+        Files.write(folder.resolve(".env"), content);
+        return read(".env");
+    }
+
+    private MaskFile read(String files) throws Exception {
+        return MaskFile.read(new LoadedConfiguration(folder)
+                .indexer("a", "jobs: { a: { directory: '" + folder + "', maskFile: " + files + " } }"));
+    }
+}

@@ -1,0 +1,67 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The settings that replace cron's mail, on a real node. */
+@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
+final class CronMailIT extends InstalledFleetSite {
+    @Test
+    void outputOfASuccessIsReportedWithMaskedSecretsUntilARunIsSilent() throws Exception {
+        Files.writeString(fleet.file(".env"), "db.password = hunter2\n");
+        fleet.define(
+                "invoices",
+                "command: 'echo; test -e fixed || { echo \"start $(env | grep -c hunter2)\"; echo cannot use hunter2 >&2; }',"
+                        + " warnOnOutput: true, maskFile: [.env, .env.local]");
+        fleet.start(Setup.BOTH, 1);
+
+        fleet.run("invoices", "first");
+
+        fleet.awaitNotifications(
+                1, "opened unexpected-output invoices: invoices succeeded on web1, but printed output");
+        assertThat(fleet.problems()).containsExactly("unexpected-output invoices");
+        assertThat(fleet.payloads()
+                        .get(0)
+                        .getJsonObject("problem")
+                        .getJsonObject("run")
+                        .getJsonArray("lastLines"))
+                .contains("start 0", "cannot use ***");
+        Files.createFile(fleet.file("fixed"));
+        fleet.run("invoices", "second");
+        pollSlowly("a silent run ends the problem", () -> fleet.problems().isEmpty());
+        fleet.awaitNotifications(1, "resolved unexpected-output invoices");
+    }
+
+    @Test
+    void jobSetsItsOwnThreshold() throws Exception {
+        fleet.define("flaky", "command: 'false', failures: 2");
+        fleet.define("strict", "command: 'false'");
+        fleet.start(Setup.REDIS, 1);
+
+        fleet.command("trigger --wait flaky").awaitExit(1);
+        fleet.command("trigger --wait strict").awaitExit(1);
+        fleet.awaitNotifications(1, "opened failing strict");
+        assertThat(fleet.notifications()).hasSize(1);
+
+        fleet.command("trigger --wait flaky").awaitExit(1);
+        fleet.awaitNotifications(1, "opened failing flaky: flaky failed 2 times");
+    }
+
+    @Test
+    void triggerOfADisabledJobSaysThatNothingRuns() throws Exception {
+        fleet.define("staged", "enabled: false");
+        fleet.start(Setup.REDIS, 1);
+
+        assertThat(fleet.command("trigger staged").awaitExit(0))
+                .contains("no run starts")
+                .doesNotContain("confirmed");
+    }
+}
