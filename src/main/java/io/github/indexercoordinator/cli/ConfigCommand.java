@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.Configuration;
@@ -15,12 +13,12 @@ import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.crontab.CronHost;
 import io.github.indexercoordinator.config.crontab.Crontab;
+import io.github.indexercoordinator.config.crontab.CrontabFile;
 import io.github.indexercoordinator.config.crontab.CrontabImport;
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.node.doctor.PermissionChecks;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -96,15 +94,15 @@ final class ConfigCommand extends Subcommand {
                     List<Path> files)
             throws CommandFailure {
         try {
+            CronHost host = CronHost.local(root.host().environment());
             List<Crontab.Line> lines = new ArrayList<>();
             for (Path file : new LinkedHashSet<>(files == null ? List.of(STANDARD_INPUT) : files)) {
-                Path absolute = file.toAbsolutePath().normalize();
-                boolean hasUsers = system || absolute.startsWith("/etc/crontab") || absolute.startsWith("/etc/cron.d");
                 lines.addAll(
-                        Crontab.parse(file.equals(STANDARD_INPUT) ? "stdin" : file.toString(), read(file), hasUsers));
+                        file.equals(STANDARD_INPUT)
+                                ? Crontab.parse("stdin", readStandardInput(), system)
+                                : CrontabFile.read(file, system, host));
             }
-            CrontabImport imported =
-                    new CrontabImport(lines, CronHost.local(root.host().environment()));
+            CrontabImport imported = new CrontabImport(lines, host);
             print(imported.yaml());
             if (commandLine().getOut().checkError()) {
                 throw new CommandFailure(
@@ -118,18 +116,12 @@ final class ConfigCommand extends Subcommand {
         }
     }
 
-    private static String read(Path file) throws IOException {
-        byte[] bytes = file.equals(STANDARD_INPUT)
-                ? System.in.readNBytes(Limits.CONFIGURATION_BYTES + 1)
-                : FileContent.read(file);
+    private static String readStandardInput() throws IOException {
+        byte[] bytes = System.in.readNBytes(Limits.CONFIGURATION_BYTES + 1);
         if (bytes.length > Limits.CONFIGURATION_BYTES) {
             throw new IOException("the input is larger than 1 MiB; is it a crontab?");
         }
-        try {
-            return FileContent.decode(bytes);
-        } catch (CharacterCodingException e) {
-            return new String(bytes, UTF_8); // Often only a comment is affected. A damaged entry is not imported.
-        }
+        return FileContent.decodeLeniently(bytes); // Often only a comment is affected. A damaged entry is not imported.
     }
 
     private Configuration load(Purpose purpose) throws ConfigurationException {

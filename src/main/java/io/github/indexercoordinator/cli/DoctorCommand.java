@@ -12,9 +12,11 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.magento.MagentoModule;
 import io.github.indexercoordinator.monitor.status.TextTable;
 import io.github.indexercoordinator.node.doctor.CommandChecks;
+import io.github.indexercoordinator.node.doctor.CrontabChecks;
 import io.github.indexercoordinator.node.doctor.DoctorReading;
 import io.github.indexercoordinator.node.doctor.Finding;
 import io.github.indexercoordinator.node.doctor.Finding.Grade;
+import io.github.indexercoordinator.node.doctor.JobChecks;
 import io.github.indexercoordinator.node.doctor.MagentoChecks;
 import io.github.indexercoordinator.node.doctor.PermissionChecks;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
@@ -41,7 +43,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Checks the installation and suggests a fix for each problem.",
-            "It checks the configuration, Redis, MySQL, clocks, nodes, this host and the commands. It changes nothing, except that it creates the table in MySQL if it is missing.",
+            "It checks the configuration, Redis, MySQL, clocks, nodes, this host, the commands and the crontabs. It changes nothing, except that it creates the table in MySQL if it is missing.",
             "Exit code 0: a node can work. 69: a lock store or a node is down. 78: the setup must be changed. Job problems are warnings."
         })
 final class DoctorCommand extends Subcommand implements Callable<Integer> {
@@ -63,6 +65,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         findings.addAll(ZoneChecks.ofHost(root.host().environment()).of(configuration, Instant.now()));
         findings.addAll(commands(configuration));
         configuration.magento().ifPresent(magento -> findings.add(MagentoChecks.version(magento.root())));
+        findings.addAll(CrontabChecks.ofHost(configuration, root.host().environment()));
         findings.addAll(crontab(configuration));
         print(json ? List.of(json(findings).encode()) : text(findings));
         return exitCode(findings).value();
@@ -76,7 +79,8 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         String nodeUser = socketOwner(configuration).orElse(caller);
         CommandChecks checks =
                 new CommandChecks(environment.getOrDefault("PATH", ""), nodeUser, nodeUser.equals(caller));
-        return checks.of(configuration).stream()
+        return Stream.concat(
+                        checks.of(configuration).stream(), JobChecks.of(configuration, checks.asNodeUser()).stream())
                 .map(found -> found.grade() == Grade.OK
                         ? found
                         : new Finding(found.grade(), found.subject(), redactor.redact(found.what()), found.advice()))

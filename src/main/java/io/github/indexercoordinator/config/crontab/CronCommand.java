@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config.crontab;
 
+import io.github.indexercoordinator.config.command.Redirections;
 import io.github.indexercoordinator.config.command.ShellLine;
 import io.github.indexercoordinator.config.command.ShellScanner;
 import io.github.indexercoordinator.config.command.ShellScanner.Kind;
@@ -22,6 +23,7 @@ final class CronCommand {
     private final Map<String, String> variables;
     private final String written;
     private final String writtenInput;
+    private final boolean mailed;
     private String line;
     private String directory;
     private Optional<Flock> flock = Optional.empty();
@@ -41,9 +43,20 @@ final class CronCommand {
         line = written.replaceAll("\\\\([%\\\\])", "$1");
         directory = variables.getOrDefault("HOME", "/");
         line = withoutEnding(line);
-        keepOutput();
+        boolean hasRecipient = !variables.getOrDefault("MAILTO", "").isBlank();
+        // Output that the line keeps out of the mail must not cause a warning either.
+        boolean mayBeMailed = hasRecipient && Redirections.reachesCaller(line);
+        if (!mayBeMailed) {
+            keepOutput();
+        }
         moveDirectory();
         removeFlock();
+        mailed = mayBeMailed && Redirections.reachesCaller(line);
+    }
+
+    /** Whether cron sends the line's output to a {@code MAILTO} address. */
+    boolean isMailed() {
+        return mailed;
     }
 
     /** The shell line without its input. */
@@ -96,7 +109,7 @@ final class CronCommand {
     }
 
     /** Uses no backslash, which cron would interpret. */
-    private static String quoted(String text) {
+    static String quoted(String text) {
         return "'" + text.replace("'", "'\"'\"'") + "'";
     }
 

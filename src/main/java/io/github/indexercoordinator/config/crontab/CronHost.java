@@ -16,9 +16,9 @@ import java.util.TreeMap;
  *
  * @param user who runs the import, and is taken as the owner of a crontab without a user column
  * @param homes the home directories by user
- * @param honorsCronTz true for cronie, and false for Debian's cron
+ * @param isCronie true for cronie, and false for Debian's cron
  */
-public record CronHost(String user, Map<String, String> homes, ZoneId zone, boolean honorsCronTz) {
+public record CronHost(String user, Map<String, String> homes, ZoneId zone, boolean isCronie) {
     /** The user of the packaged service. */
     static final String NODE_USER = "www-data";
 
@@ -33,6 +33,11 @@ public record CronHost(String user, Map<String, String> homes, ZoneId zone, bool
         homes.put(user, environment.getOrDefault("HOME", System.getProperty("user.home")));
         boolean cronie = Files.exists(Path.of("/etc/pam.d/crond"));
         return new CronHost(user, homes, Timetable.hostZone(environment), cronie);
+    }
+
+    /** The same server, for the crontab of a different user. */
+    public CronHost forUser(String owner) {
+        return new CronHost(owner, homes, zone, isCronie);
     }
 
     String userOf(Crontab.Entry entry) {
@@ -54,7 +59,7 @@ public record CronHost(String user, Map<String, String> homes, ZoneId zone, bool
 
     ZoneId zoneOf(Crontab.Entry entry) throws UnfitException {
         String name = entry.variables().getOrDefault("CRON_TZ", "");
-        if (!honorsCronTz || name.isEmpty()) {
+        if (!isCronie || name.isEmpty()) {
             return zone;
         }
         if (!ZoneId.getAvailableZoneIds().contains(name)) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.io.IOException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,14 +27,29 @@ public final class Crontab {
     private static final List<String> FIELDS = List.of("minute", "hour", "day", "month", "weekday");
     private static final int MAX_COMMAND_BYTES = 998;
 
+    /** Bounds the memory: each entry has a copy of the variables above it, and costs as much as 50 of them. */
+    private static final int MAX_COST = 500_000;
+
+    private static final int ENTRY_COST = 50;
+
     private Crontab() {}
 
     /**
      * One line that is not blank. A comment or a variable has neither an entry nor an error.
      *
      * @param place the file and the line number
+     * @param ignored why cron does not run the command in this line, which then has no entry
      */
-    public record Line(String place, String text, Optional<Entry> entry, Optional<String> error) {}
+    public record Line(
+            String place, String text, Optional<Entry> entry, Optional<String> error, Optional<String> ignored) {
+        Line ignored(String reason) {
+            return new Line(place, text, Optional.empty(), error, entry.map(any -> reason));
+        }
+
+        Line withoutError() {
+            return new Line(place, text, entry, Optional.empty(), ignored);
+        }
+    }
 
     /**
      * A scheduled command.
@@ -41,31 +57,50 @@ public final class Crontab {
      * @param user the user column; empty in a user's crontab
      * @param command as written, with its {@code %} signs
      * @param variables those that are set above it
+     * @param description the comment above it, or the empty text
+     * @param generated whether a comment says that a tool has written it
      */
-    public record Entry(String times, String user, String command, Map<String, String> variables) {}
+    public record Entry(
+            String times,
+            String user,
+            String command,
+            Map<String, String> variables,
+            String description,
+            boolean generated) {}
 
-    public static List<Line> parse(String source, String content, boolean hasUserColumn) {
+    /** @throws IOException if the crontab is too large to translate */
+    public static List<Line> parse(String source, String content, boolean hasUserColumn) throws IOException {
         List<Line> lines = new ArrayList<>();
-        Map<String, String> variables = Map.of();
+        Map<String, String> variables = new LinkedHashMap<>();
+        CronComments comments = new CronComments();
         int number = 0;
+        long cost = 0;
         for (String written : content.lines().toList()) {
             number++;
-            String place = source + ":" + number;
             String text = written.strip();
             Matcher variable = VARIABLE.matcher(text);
-            try {
-                Optional<Entry> entry = Optional.empty();
-                if (text.isEmpty()) {
-                    continue;
-                } else if (!text.startsWith("#") && variable.matches()) {
-                    variables = new LinkedHashMap<>(variables);
-                    variables.put(variable.group(2), value(variable));
-                } else if (!text.startsWith("#")) {
-                    entry = Optional.of(entry(written.stripLeading(), hasUserColumn, variables));
+            Optional<Entry> entry = Optional.empty();
+            Optional<String> error = Optional.empty();
+            if (text.startsWith("#")) {
+                comments.add(text);
+            } else if (variable.matches()) {
+                variables.put(variable.group(2), value(variable));
+            } else if (!text.isEmpty()) {
+                try {
+                    entry = Optional.of(entry(written.stripLeading(), hasUserColumn, variables, comments));
+                    cost += ENTRY_COST + variables.size();
+                } catch (UnfitException invalid) {
+                    error = Optional.of(String.valueOf(invalid.getMessage()));
                 }
-                lines.add(new Line(place, text, entry, Optional.empty()));
-            } catch (UnfitException invalid) {
-                lines.add(new Line(place, text, Optional.empty(), Optional.of(String.valueOf(invalid.getMessage()))));
+            }
+            if (cost > MAX_COST) {
+                throw new IOException(source + " has too many lines and variables; split it, and import each part");
+            }
+            if (!text.startsWith("#")) {
+                comments.separate();
+            }
+            if (!text.isEmpty()) {
+                lines.add(new Line(source + ":" + number, text, entry, error, Optional.empty()));
             }
         }
         return lines;
@@ -82,7 +117,7 @@ public final class Crontab {
                 .replaceFirst("^(['\"])(.*)\\1$", "$2");
     }
 
-    private static Entry entry(String text, boolean hasUserColumn, Map<String, String> variables)
+    private static Entry entry(String text, boolean hasUserColumn, Map<String, String> variables, CronComments comments)
             throws UnfitException {
         int times = text.startsWith("@") ? 1 : FIELDS.size();
         int columns = times + (hasUserColumn ? 2 : 1);
@@ -108,7 +143,12 @@ public final class Crontab {
             throw new UnfitException("cron accepts a command of at most " + MAX_COMMAND_BYTES + " bytes");
         }
         return new Entry(
-                String.join(" ", words.subList(0, times)), hasUserColumn ? words.get(times) : "", command, variables);
+                String.join(" ", words.subList(0, times)),
+                hasUserColumn ? words.get(times) : "",
+                command,
+                Map.copyOf(variables),
+                comments.description(),
+                comments.isGenerated());
     }
 
     /** Checks each value alone, because cron accepts ranges and dates that never match. */

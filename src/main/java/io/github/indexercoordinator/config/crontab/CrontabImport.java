@@ -1,11 +1,15 @@
 package io.github.indexercoordinator.config.crontab;
 
+import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.crontab.Translation.Kind;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -18,7 +22,7 @@ public final class CrontabImport {
 
         A job or a prefixed line runs on ONE server, and is skipped while its previous run is in progress.
         Per-server lines, such as the cleanup of local files, must stay in cron on every server: remove their jobs here.
-        A job's output is stored, not mailed (MAILTO has no effect). Set notify.targets to be told of failures.
+        A job's output is stored, not mailed. Set notify.targets to be told of failures, and warnOnOutput for any output.
         """;
 
     private final List<Crontab.Line> lines;
@@ -26,8 +30,10 @@ public final class CrontabImport {
     private final Map<Crontab.Line, Translation> translations = new LinkedHashMap<>();
     private final List<String> output = new ArrayList<>();
     private final Yaml yaml;
+    private long bytes;
 
-    public CrontabImport(List<Crontab.Line> lines, CronHost host) {
+    /** @throws IOException if the result would be too large for a node */
+    public CrontabImport(List<Crontab.Line> lines, CronHost host) throws IOException {
         this.lines = lines;
         this.host = host;
         DumperOptions options = new DumperOptions();
@@ -36,6 +42,9 @@ public final class CrontabImport {
         options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
         yaml = new Yaml(options);
         JobNames names = new JobNames();
+        lines.stream()
+                .flatMap(line -> line.entry().stream())
+                .forEach(entry -> names.expect(new CronCommand(entry.command(), host.variablesOf(entry)).line()));
         lines.forEach(line ->
                 line.entry().ifPresent(entry -> translations.put(line, new Translation(entry, host, names))));
         groupByLockFile();
@@ -56,14 +65,31 @@ public final class CrontabImport {
                 .formatted(
                         ofKind(Kind.JOB).size(),
                         ofKind(Kind.PREFIXED).size(),
-                        ofKind(Kind.UNCHANGED).size(),
+                        ofKind(Kind.UNCHANGED).size()
+                                + lines.stream()
+                                        .filter(line -> line.ignored().isPresent())
+                                        .count(),
                         summary.size(),
                         translations.values().stream()
                                 .filter(each -> each.hidesFailures)
                                 .count()));
+        summary.add(
+                "Lines with a condition: %d. Lines that may maintain their own server: %d. Lines that cron ignores: %d."
+                        .formatted(
+                                countImported(ServerDependence::hasCondition),
+                                countImported(ServerDependence::mayMaintainServer),
+                                lines.stream()
+                                        .filter(line -> line.ignored().isPresent())
+                                        .count()));
         summary.addAll(assumptions());
         summary.add("Nothing was changed. Read the comments in the output before you use it.");
         return summary;
+    }
+
+    private long countImported(Predicate<ServerDependence> sign) {
+        return translations.values().stream()
+                .filter(each -> each.kind != Kind.UNCHANGED && sign.test(each.dependence))
+                .count();
     }
 
     private List<Translation> ofKind(Kind kind) {
@@ -86,7 +112,7 @@ public final class CrontabImport {
                             .anyMatch(each -> each.command.flock().isEmpty()
                                     && each.command.line().contains("flock")
                                     && each.command.line().contains(file));
-            String group = groups.next(JobNames.plain(JobNames.baseName(file)) + "_lock");
+            String group = groups.unique(JobNames.plain(JobNames.baseName(file)) + "_lock");
             all.stream().filter(each -> each.kind != Kind.UNCHANGED).forEach(each -> {
                 if (stillUsed) {
                     each.leaveUnchanged("It shares its lock file with a line whose flock stays");
@@ -116,7 +142,7 @@ public final class CrontabImport {
         if (translations.values().stream()
                 .anyMatch(each -> each.entry.variables().containsKey("CRON_TZ"))) {
             all.add(
-                    host.honorsCronTz()
+                    host.isCronie()
                             ? "Assumed: CRON_TZ overrides that zone, as in cronie."
                             : "Assumed: CRON_TZ is ignored, as in Debian's cron. For cronie, copy it to scheduleZone.");
         }
@@ -129,7 +155,17 @@ public final class CrontabImport {
         Map<String, String> shared = new TreeMap<>(jobs.isEmpty() ? Map.of() : jobs.get(0).variables);
         jobs.forEach(job -> shared.entrySet().retainAll(job.variables.entrySet()));
         Stream.concat(HEADER.lines(), assumptions().stream()).forEach(line -> comment("", line));
-        output.addAll(List.of("", "defaults:"));
+        jobs.stream()
+                .filter(job -> job.command.isMailed())
+                .map(job -> MailAdvice.of(
+                        job.entry.variables().getOrDefault("MAILTO", ""),
+                        job.entry.variables().getOrDefault("MAILFROM", "")))
+                .distinct()
+                .forEach(advice -> {
+                    add("");
+                    advice.forEach(line -> comment("", line));
+                });
+        List.of("", "defaults:").forEach(this::add);
         comment("  ", "As under cron. With repeat, another server finishes a job that is safe to rerun after a crash.");
         write("onInterrupt", "fail");
         comment(
@@ -141,14 +177,19 @@ public final class CrontabImport {
         comment("  ", "As under cron. With delays such as [30s, 5m], a failed run is repeated.");
         write("retries", List.of());
         comment("  ", "As under cron. With bash, a line fails if any of its steps fails, not only the last one.");
+        if (jobs.stream().anyMatch(job -> job.keys.get("command") instanceof List)) {
+            comment(
+                    "  ",
+                    "It does not affect a command that is a list. In those, put -eo and pipefail between bash and -c.");
+        }
         write("shell", "sh");
         write("scheduleZone", host.zone().getId());
         write("env", shared);
         return shared;
     }
 
-    private void writeJobs(Map<String, String> shared) {
-        output.addAll(List.of("", "jobs:"));
+    private void writeJobs(Map<String, String> shared) throws IOException {
+        List.of("", "jobs:").forEach(this::add);
         for (Crontab.Line line : lines) {
             comment("  ", line.text());
             line.error()
@@ -156,6 +197,7 @@ public final class CrontabImport {
                             "  ",
                             "INVALID at " + line.place() + ": " + error
                                     + ". Check whether cron really runs this crontab."));
+            line.ignored().ifPresent(reason -> comment("  ", "NOT IMPORTED. " + reason + "."));
             Translation translation = translations.get(line);
             if (translation != null) {
                 translation.notes.forEach(note -> comment("  ", note));
@@ -166,20 +208,33 @@ public final class CrontabImport {
                 if (translation.kind != Kind.UNCHANGED) {
                     write(translation.name, translation.keys);
                 }
-                output.add("");
+                add("");
+            } else if (line.text().matches("MAILTO\\s*=.*")) {
+                comment(
+                        "  ",
+                        "Notification targets and warnOnOutput replace this. Add it to env if a program reads it.");
             } else if (Translation.CRON_SETTINGS.contains(line.text().split("[\\s=]", 2)[0])) {
                 comment("  ", "This instructs cron, so it is not copied. Add it to env if a program reads it.");
+            }
+            if (bytes > Limits.CONFIGURATION_BYTES) {
+                throw new IOException("the result would be larger than 1 MiB, which a node does not read;"
+                        + " split the input, and import each part into a file of its own");
             }
         }
     }
 
     /** Escapes references to variables, which are meant for the shell and not for the loader. */
     private void write(String key, Object value) {
-        yaml.dump(Map.of(key, value)).replace("${", "$${").lines().forEach(line -> output.add("  " + line));
+        yaml.dump(Map.of(key, value)).replace("${", "$${").lines().forEach(line -> add("  " + line));
+    }
+
+    private void add(String line) {
+        output.add(line);
+        bytes += line.getBytes(StandardCharsets.UTF_8).length + 1;
     }
 
     /** YAML would end the comment at any of Unicode's line breaks. */
     private void comment(String indent, String text) {
-        output.add((indent + "# " + text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cn}&&[^\\t]]", "?")).stripTrailing());
+        add((indent + "# " + text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cn}&&[^\\t]]", "?")).stripTrailing());
     }
 }

@@ -1,61 +1,111 @@
 package io.github.indexercoordinator.config.crontab;
 
-import io.github.indexercoordinator.config.command.ShellLine;
+import io.github.indexercoordinator.config.Redactor;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Gives each line a readable, unique job name. It uses no argument that could be a secret. */
+/** Gives each line a readable, unique job name. It uses no argument that looks like a secret. */
 final class JobNames {
-    private static final Pattern PREPARATION = Pattern.compile(
-            "cd|test|\\[+|sleep|export|set|umask|mkdir|echo|printf|source|command|\\.|if|fi|for|while|done|}");
-    private static final Pattern WRAPPER = Pattern.compile(
-            "(?s)\\w+=.*|[-\\d{][^/]*|\\$\\{?(PHP|PYTHON|NICE)[^/]*|then|do|KILL|TERM|.*\\.ini"
-                    + "|(\\S*/)?(nice|ionice|timeout|env|exec|nohup|chronic|cronic|bundle|java|npm|php[\\d.]*|python[\\d.]*|perl|ruby|node|(ba|da)?sh)|run");
-    private static final Pattern HAS_SUBCOMMANDS =
-            Pattern.compile("magento|artisan|console|symfony|manage|rake|rails|drush|wp|occ|yii|n98-magerun2?");
     private static final Pattern VAGUE = Pattern.compile("cron|run|index|main");
+    private static final Pattern READABLE = Pattern.compile("[a-z]{2,15}([:_-][a-z]{1,15}){0,3}");
     private static final int MAX_LENGTH = 50;
+    private static final int DESCRIPTION_WORDS = 4;
 
     private final Set<String> taken = new HashSet<>();
+    private final Map<String, Integer> lastNumbers = new HashMap<>();
 
-    String next(String line) {
-        String base = plain(subject(line));
-        base += base.matches("redis|mysql|cron|cron_jobs|deployment|fleet|index_cron.*") ? "_job" : "";
+    /** For each base name, the number of its lines, and in how many of them each word occurs. */
+    private final Map<String, Integer> lines = new HashMap<>();
+
+    private final Map<List<String>, Integer> occurrences = new HashMap<>();
+
+    /** Announces a line before any is named, so that lines with the same program can be told apart. */
+    void expect(String line) {
+        String base = baseOf(line);
+        lines.merge(base, 1, Integer::sum);
+        arguments(line).forEach(word -> occurrences.merge(List.of(base, word), 1, Integer::sum));
+    }
+
+    /** If several lines start the same program, an argument or else the description tells them apart. */
+    String ofLine(String line, String description) {
+        String base = baseOf(line);
+        int rivals = lines.getOrDefault(base, 0);
+        Optional<String> detail = arguments(line).stream()
+                .filter(word -> occurrences.getOrDefault(List.of(base, word), 0) < rivals)
+                .reduce((best, word) -> count(base, word) < count(base, best) ? word : best)
+                .or(() -> Optional.of(description)
+                        .filter(text -> rivals > 1 && text.matches("[A-Za-z].*"))
+                        .map(text -> String.join(
+                                "_",
+                                Stream.of(text.split("\\s+", -1))
+                                        .limit(DESCRIPTION_WORDS)
+                                        .toList())));
+        return unique(detail.map(word -> plain(base + "_" + word)).orElse(base));
+    }
+
+    private int count(String base, String word) {
+        return occurrences.getOrDefault(List.of(base, word), 0);
+    }
+
+    String unique(String wanted) {
+        String base =
+                wanted + (wanted.matches("redis|mysql|cron|cron_jobs|deployment|fleet|index_cron.*") ? "_job" : "");
         String name = base;
-        for (int number = 2; !taken.add(name); number++) {
-            name = base + "_" + number;
+        while (!taken.add(name)) {
+            name = base + "_" + (lastNumbers.merge(base, 1, Integer::sum) + 1);
         }
         return name;
     }
 
-    /** The commands that do a line's work, each without the wrappers and the interpreter before its program. */
-    static List<List<String>> mainCommands(String line) {
-        return ShellLine.commands(line).stream()
-                .flatMap(words -> ShellLine.in(words).map(JobNames::mainCommands).orElse(List.of(words)).stream())
-                .map(words ->
-                        words.stream().dropWhile(WRAPPER.asMatchPredicate()).toList())
-                .filter(words ->
-                        !words.isEmpty() && !PREPARATION.matcher(words.get(0)).matches())
-                .toList();
+    private static Optional<Step> subject(String line) {
+        return new ServerDependence(line)
+                .work()
+                .or(() -> Step.of(line).stream().filter(Step::isMain).findFirst());
     }
 
-    private static String subject(String line) {
-        List<String> words = mainCommands(line).stream().findFirst().orElse(List.of(""));
-        String path = words.get(0).split("[\\s(]", 2)[0];
+    private static String baseOf(String line) {
+        return plain(subject(line).map(JobNames::nameOf).orElse(""));
+    }
+
+    private static String nameOf(Step step) {
+        String path = step.path().split("[\\s(]", 2)[0];
         String program = baseName(path);
         if (VAGUE.matcher(program).matches()) {
             return baseName(path.substring(0, Math.max(0, path.lastIndexOf('/')))) + "_" + program;
         }
-        return words.stream()
+        return step.words().stream()
                 .skip(1)
                 .dropWhile(word -> word.matches("--.*=.*|-[qnvy]+"))
                 .limit(1)
-                .filter(word -> HAS_SUBCOMMANDS.matcher(program).matches() && word.matches("[a-z][a-z:_-]*"))
+                .filter(word -> step.isFramework() && word.matches("[a-z][a-z:_-]*"))
                 .findFirst()
                 .orElse(program);
+    }
+
+    /** The plain words in the arguments, where the end of a path or a URL comes first. */
+    private static List<String> arguments(String line) {
+        List<String> words = subject(line).map(Step::words).orElse(List.of());
+        List<String> found = new ArrayList<>();
+        for (String argument : new Redactor().command(words)) {
+            List<String> parts = Stream.of(argument.replaceFirst("^-+", "")
+                            .replaceAll("[?&]\\w+=", "/")
+                            .split("[/=?&\\s]", -1))
+                    .map(JobNames::baseName)
+                    .filter(READABLE.asMatchPredicate())
+                    .toList();
+            for (int at = parts.size() - 1; at >= 0; at--) {
+                found.add(parts.get(at));
+            }
+        }
+        return found.stream().distinct().toList();
     }
 
     /** A file's name without its directory and extension. */

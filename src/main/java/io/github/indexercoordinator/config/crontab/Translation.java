@@ -32,6 +32,7 @@ final class Translation {
 
     final Crontab.Entry entry;
     final CronCommand command;
+    final ServerDependence dependence;
     final String name;
     final List<String> notes = new ArrayList<>();
     final Map<String, Object> keys = new LinkedHashMap<>();
@@ -43,12 +44,13 @@ final class Translation {
         this.entry = entry;
         variables = host.variablesOf(entry);
         command = new CronCommand(entry.command(), Map.copyOf(variables));
+        dependence = new ServerDependence(command.line());
         variables
                 .keySet()
                 .removeIf(variable ->
                         CRON_SETTINGS.contains(variable) && !entry.command().contains(variable));
         Optional<String> reasonToStay = reasonToStay();
-        name = reasonToStay.isPresent() ? "" : names.next(command.line());
+        name = reasonToStay.isPresent() ? "" : names.ofLine(command.line(), entry.description());
         try {
             if (reasonToStay.isPresent()) {
                 leaveUnchanged(reasonToStay.get());
@@ -71,9 +73,8 @@ final class Translation {
     private Optional<String> reasonToStay() {
         String line = command.line();
         List<String> words = List.of(line.split("[\\s'\";&|()]+"));
-        List<String> programs = JobNames.mainCommands(line).stream()
-                .map(step -> JobNames.baseName(step.get(0)))
-                .toList();
+        List<String> programs =
+                Step.of(line).stream().filter(Step::isMain).map(Step::name).toList();
         boolean perServer = programs.stream().anyMatch(PER_SERVER.asMatchPredicate())
                 || (programs.contains("run-parts") && line.contains(" /etc/"))
                 || (!programs.isEmpty() && Set.of("systemctl", "service").containsAll(programs));
@@ -81,6 +82,11 @@ final class Translation {
             return Optional.of(
                     "It " + (entry.times().equals("@reboot") ? "runs at boot" : "seems to maintain its own server")
                             + ", so keep it in cron on every server");
+        }
+        if (dependence.testsHostName()) {
+            return Optional.of(
+                    "It tests the host's name, so a run on any other server would do nothing. Remove the test and"
+                            + " import it again. If only certain servers may run it, set nodes");
         }
         if (programs.contains("indexer-coordinator")) {
             return Optional.of("It already calls the coordinator, so keep it in cron");
@@ -143,6 +149,10 @@ final class Translation {
         if (!times.zone().equals(host.zone())) {
             keys.put("scheduleZone", times.zone().getId());
         }
+        if (!entry.description().isEmpty()) {
+            keys.put("description", entry.description());
+        }
+        describeDependence();
         checks(List.of(0, 1)).hiddenFailure(words(command.line())).ifPresent(warning -> {
             hidesFailures = true;
             notes.add("HIDES FAILURES: "
@@ -177,7 +187,31 @@ final class Translation {
                         .map(refusal -> "A job cannot have one of its variables: " + refusal));
     }
 
+    private void describeDependence() {
+        if (dependence.hasCondition()) {
+            notes.add(
+                    "CONDITION: a test decides whether the work runs. If it is about the server, its files or its processes,");
+            notes.add("a run on another server does nothing: remove the test, and "
+                    + (kind == Kind.JOB
+                            ? "set nodes."
+                            : "keep the line only on those servers, as nodes does for a job."));
+            notes.add("If TEST && WORK declines, the run counts as a failure: write TEST || exit 0; WORK.");
+        }
+        if (dependence.mayMaintainServer()) {
+            notes.add(
+                    "SYSTEM TOOL: does this line maintain its own server? If so, remove this job and keep the line in cron"
+                            + " on every server.");
+        }
+        if (entry.generated()) {
+            notes.add("GENERATED: a tool seems to write this line, and would restore it at the next deployment."
+                    + " Change it in that tool's source too.");
+        }
+    }
+
     private void describeJob() {
+        if (command.isMailed()) {
+            keys.put("warnOnOutput", true);
+        }
         if (command.hasInput()) {
             notes.add(
                     "Cron passes the text after % as input, and so does this job. A percent sign is \\% in a crontab.");

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The decisions of an import. {@code CrontabImportIT} compares the jobs with the real cron. */
 final class CrontabImportTest {
-    private static final CronHost DEBIAN = new CronHost(
-            "www-data", Map.of("www-data", "/var/www"), ZoneId.of("Europe/Berlin"), /* honorsCronTz= */ false);
+    private static final CronHost DEBIAN =
+            new CronHost("www-data", Map.of("www-data", "/var/www"), ZoneId.of("Europe/Berlin"), /* isCronie= */ false);
 
     @TempDir
     Path folder;
@@ -42,7 +42,7 @@ final class CrontabImportTest {
         /usr/bin/Send-Report.sh >>log 2>/dev/null      ¦ send_report ¦ /var/www ¦ /usr/bin/Send-Report.sh >>log 2>/dev/null
         """)
     void lineBecomesAJobWithCronsDefaults(String command, String name, String directory, String line) throws Exception {
-        String yaml = imported("APP=/opt\nMAILTO=ops\nCRON_TZ=Asia/Tokyo\n0 6 * * * " + command, DEBIAN);
+        String yaml = imported("APP=/opt\nMAILTO=\"\"\nCRON_TZ=Asia/Tokyo\n0 6 * * * " + command, DEBIAN);
 
         assertThat(yaml)
                 .contains(
@@ -126,7 +126,7 @@ final class CrontabImportTest {
             feed --log=feed.log >/dev/null | false
             feed < feed.log                | false
             """)
-    void outputThatGoesToALogFileIsPointedOut(String line, boolean expected) {
+    void outputThatGoesToALogFileIsPointedOut(String line, boolean expected) throws Exception {
         List<String> yaml =
                 new CrontabImport(Crontab.parse("tab", "@daily " + line, /* hasUserColumn= */ false), DEBIAN).yaml();
 
@@ -134,8 +134,8 @@ final class CrontabImportTest {
     }
 
     @Test
-    void cronieHonorsItsZoneVariable() {
-        CronHost cronie = new CronHost(DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* honorsCronTz= */ true);
+    void cronieHonorsItsZoneVariable() throws Exception {
+        CronHost cronie = new CronHost(DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* isCronie= */ true);
 
         assertThat(imported("CRON_TZ=Asia/Tokyo\n@daily work", cronie)).contains("    scheduleZone: Asia/Tokyo");
     }
@@ -158,7 +158,7 @@ final class CrontabImportTest {
         }
     }
 
-    private static String imported(String crontab, CronHost host) {
+    private static String imported(String crontab, CronHost host) throws Exception {
         return String.join(
                 "\n", new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ false), host).yaml());
     }

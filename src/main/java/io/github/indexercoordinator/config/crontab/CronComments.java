@@ -1,0 +1,63 @@
+package io.github.indexercoordinator.config.crontab;
+
+import io.github.indexercoordinator.config.Redactor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Follows the comments of a crontab, which describe the next entry or name the tool that has written it. */
+final class CronComments {
+    private static final Pattern MARKS_ENTRY =
+            Pattern.compile("(?i)(?:Ansible|Puppet Name|Chef Name|SALT_CRON_IDENTIFIER):\\s*(.*)");
+    private static final Pattern MARKS_BLOCK = Pattern.compile(
+            "(?i)generated (by|tasks|file|from|at|on)|auto-?generated|automatically generated|managed (by|with)"
+                    + "|ansible.managed|do not edit(?! this file - edit the master)|MAGENTO START");
+    private static final Pattern ENDS_BLOCK = Pattern.compile("(?i)^\\W*end\\b|MAGENTO END");
+
+    /** A disabled line or variable, the legend of the columns, or a possible secret. */
+    private static final Pattern NO_DESCRIPTION = Pattern.compile(
+            "^[\\d*@]\\S*\\s.*[*/]|=|\\|\\s|\\* \\*|(?i:\\bdom\\b|day of (the )?(week|month)|pass(word)?\\b|secret|token|\\bkey\\b)");
+
+    private static final int MAX_LINES = 2;
+    private static final int MAX_LENGTH = 200;
+
+    private final List<String> adjacent = new ArrayList<>();
+    private boolean inBlock;
+    private boolean marked;
+
+    /** @param line starts with {@code #} */
+    void add(String line) {
+        String text = line.replaceAll("^[#~*=\\s-]++|[#=-]{3,}+$", "").strip();
+        Matcher marker = MARKS_ENTRY.matcher(text);
+        if (marker.matches()) {
+            marked = true;
+            adjacent.clear();
+            adjacent.add(marker.group(1));
+        } else if (ENDS_BLOCK.matcher(text).find() || MARKS_BLOCK.matcher(text).find()) {
+            inBlock = !ENDS_BLOCK.matcher(text).find();
+        } else if (!text.isEmpty()) {
+            adjacent.add(line.matches("#\\s*\\*.*") ? line : text);
+        }
+    }
+
+    /** Call it for each line that is not a comment, after reading the results for an entry. */
+    void separate() {
+        adjacent.clear();
+        marked = false;
+    }
+
+    /** Whether a tool has written the next entry. */
+    boolean isGenerated() {
+        return inBlock || marked;
+    }
+
+    /** The short comment directly above the next entry, or the empty text. */
+    String description() {
+        String text = adjacent.size() > MAX_LINES ? "" : String.join(" ", adjacent);
+        boolean isProse = text.length() <= MAX_LENGTH
+                && text.matches("\\p{L}[^\\p{C}\\p{Zl}\\p{Zp}\\x{FFFD}]*")
+                && adjacent.stream().noneMatch(NO_DESCRIPTION.asPredicate());
+        return isProse && new Redactor().command(List.of(text)).equals(List.of(text)) ? text : "";
+    }
+}

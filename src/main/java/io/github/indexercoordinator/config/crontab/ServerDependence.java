@@ -1,0 +1,139 @@
+package io.github.indexercoordinator.config.crontab;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Finds the signs that a line's effect depends on the server that runs it: a condition, or a system tool. */
+final class ServerDependence {
+    private static final Pattern TEST =
+            Pattern.compile("test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
+                    + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready|is[-_].*|.*(leader|primary|master).*");
+    private static final Pattern HOST_NAME =
+            Pattern.compile("(?i:\\bhostname(ctl)?\\b)|\\buname\\s+-(n|-nodename)|\\$\\{?HOST\\b");
+
+    /** They say nothing about the work of a line that also has an application. */
+    private static final Pattern HARMLESS =
+            Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
+
+    private static final Pattern CLIENT = Pattern.compile("curl|wget|lynx|e?links|w3m|fetch|http|GET"
+            + "|mysql\\w*|mariadb[\\w-]*|psql|pg_\\w+|vacuumdb|reindexdb|sqlite3?|sqlplus|sqlcmd|mongo\\w*"
+            + "|redis-cli|clickhouse-client|influx");
+    private static final Pattern SYSTEM_FILE = Pattern.compile("(/usr)?/(sbin|lib|lib64|libexec|share)/.*|/etc/.*");
+    private static final Pattern ON_SEARCH_PATH = Pattern.compile("((/usr|/usr/local|/snap)?/s?bin/)?[\\w.+-]+");
+    private static final Pattern SCRIPT = Pattern.compile(".*\\.(sh|bash|php|phar|py|rb|pl|js)");
+
+    private final List<Step> steps;
+
+    ServerDependence(String line) {
+        steps = Step.of(line);
+    }
+
+    /** Whether a test decides if the work runs. */
+    boolean hasCondition() {
+        return lastCondition() >= 0;
+    }
+
+    boolean testsHostName() {
+        return HOST_NAME.matcher(textOfConditions()).find();
+    }
+
+    boolean testsDate() {
+        return textOfConditions().matches("(?s).*\\b(date|cal)\\b.*");
+    }
+
+    /** Whether it starts a system tool, or has no application at all, as in {@code echo > FILE}. */
+    boolean mayMaintainServer() {
+        List<Step> programs = IntStream.range(0, steps.size())
+                .filter(at -> steps.get(at).isMain()
+                        && !HARMLESS.matcher(steps.get(at).name()).matches())
+                .filter(at -> !isSystemTool(steps.get(at)) || !isFilter(at))
+                .mapToObj(steps::get)
+                .toList();
+        return programs.isEmpty() || programs.stream().anyMatch(ServerDependence::isSystemTool);
+    }
+
+    /** The first program that is neither a test nor a preparation for the work. */
+    Optional<Step> work() {
+        return IntStream.range(0, steps.size())
+                .filter(at -> steps.get(at).isMain()
+                        && !isPartOfTest(at)
+                        && !HARMLESS.matcher(steps.get(at).name()).matches())
+                .mapToObj(steps::get)
+                .findFirst();
+    }
+
+    /** As {@code gzip} in {@code dump | gzip}. */
+    private boolean isFilter(int at) {
+        return at > 0 && steps.get(at - 1).feedsPipe();
+    }
+
+    private static boolean isSystemTool(Step step) {
+        if (step.isInterpreted()
+                || step.isFramework()
+                || CLIENT.matcher(step.name()).matches()) {
+            return false;
+        }
+        return SYSTEM_FILE.matcher(step.path()).matches()
+                || (ON_SEARCH_PATH.matcher(step.path()).matches()
+                        && !SCRIPT.matcher(step.path()).matches());
+    }
+
+    /** Includes the steps before the last condition, which may set the variables that it tests. */
+    private String textOfConditions() {
+        return steps.stream()
+                .limit(lastCondition() + 1L)
+                .filter(step -> !step.isMain() || step.feedsPipe() || isTest(steps.indexOf(step)))
+                .flatMap(step -> Stream.concat(step.prefix().stream(), step.words().stream()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private int lastCondition() {
+        return IntStream.range(0, steps.size())
+                .filter(at -> isTest(at) && guardsWork(at))
+                .max()
+                .orElse(-1);
+    }
+
+    private boolean isPartOfTest(int at) {
+        return steps.get(at).feedsPipe() && at + 1 < steps.size() ? isPartOfTest(at + 1) : isTest(at);
+    }
+
+    private boolean isTest(int at) {
+        Step step = steps.get(at);
+        if (step.path().equals("case") || step.prefix().stream().anyMatch(word -> word.matches("if|elif"))) {
+            return true;
+        }
+        if (isFilter(at) && isTest(at - 1)) {
+            return true;
+        }
+        if (!step.next().matches("&&|\\|\\|") || at + 1 == steps.size()) {
+            return false;
+        }
+        // Any program is a test if it decides whether the line ends quietly before its work.
+        Step following = steps.get(at + 1);
+        boolean endsQuietly = following.words().equals(List.of("exit", "0"))
+                || (following.path().equals("exit") && step.next().equals("&&"));
+        return TEST.matcher(step.name()).matches()
+                || step.prefix().contains("!")
+                || (step.isMain() && endsQuietly && at + 2 < steps.size());
+    }
+
+    /** In {@code [ -f env ] && . env; work}, the test guards only a preparation. */
+    private boolean guardsWork(int test) {
+        boolean isBlock = !steps.get(test).next().matches("&&|\\|\\|");
+        for (Step step : steps.subList(test + 1, steps.size())) {
+            if (step.isMain() || step.path().equals("exit")) {
+                return true;
+            }
+            isBlock |= step.prefix().contains("{");
+            if (step.path().matches("fi|esac|}") || (!isBlock && step.next().equals(";"))) {
+                return false;
+            }
+        }
+        return false;
+    }
+}

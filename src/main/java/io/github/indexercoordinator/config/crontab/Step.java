@@ -1,0 +1,124 @@
+package io.github.indexercoordinator.config.crontab;
+
+import io.github.indexercoordinator.config.command.ShellLine;
+import io.github.indexercoordinator.config.command.ShellScanner;
+import io.github.indexercoordinator.config.command.ShellScanner.Kind;
+import io.github.indexercoordinator.config.command.ShellScanner.Token;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * One simple command of a shell line.
+ *
+ * @param prefix the keywords, variables, wrappers and interpreter before the program
+ * @param words the program or script, and its arguments; empty if the command has only a prefix
+ * @param next the operator after it, apart from parentheses
+ */
+record Step(List<String> prefix, List<String> words, String next) {
+    private static final String INTERPRETERS = "(\\S*/)?((ea-)?php[\\d.]*(-cli|-cgi)?|python[\\d.]*|perl|ruby|node(js)?"
+            + "|(ba|da|z|k)?sh|java|dotnet|deno|bun|Rscript|bundle|rbenv|npm|npx|pnpm|yarn|composer|poetry|pipenv|uv)"
+            + "|\\$\\{?(PHP|PYTHON)[^/]*";
+    private static final Pattern INTERPRETER = Pattern.compile(INTERPRETERS);
+    private static final Pattern PREFIX =
+            Pattern.compile("(?s)[\\w.]+=.*|[-\\d{][^/]*|\\$\\{?NICE[^/]*|KILL|TERM|.*\\.ini"
+                    + "|if|elif|while|until|then|else|do|!|run|"
+                    + "(\\S*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|flock|chronic|cronic|run-one)|"
+                    + INTERPRETERS);
+    private static final Pattern PREPARATION = Pattern.compile(
+            "cd|test|\\[+|sleep|export|set|umask|mkdir|echo|printf|source|command|\\.|:|true|false|exit|fi|for|case|esac|done|}");
+    private static final Pattern FRAMEWORK =
+            Pattern.compile("magento|artisan|console|symfony|manage|rake|rails|drush|wp|occ|yii|n98-magerun2?");
+    private static final int MAX_DEPTH = 5;
+
+    /** The commands of a line in order. Those of an inner {@code sh -c} replace that call, unless it is under a lock. */
+    static List<Step> of(String line) {
+        return of(line, "", 0);
+    }
+
+    private static List<Step> of(String line, String afterLast, int depth) {
+        List<Step> steps = new ArrayList<>();
+        List<String> words = new ArrayList<>();
+        boolean inTest = false;
+        for (Token token : ShellScanner.scan(line)) {
+            boolean arithmetic = words.isEmpty() && line.startsWith("((", token.start());
+            inTest = (inTest || token.is("[[")) && !token.is("]]");
+            if (arithmetic) {
+                words.add("test");
+            } else if (token.isWord() || inTest) {
+                words.add(token.unquoted());
+            } else if (token.kind() == Kind.OPERATOR && !token.is("(")) {
+                add(steps, words, token.is(")") ? "" : token.text(), depth);
+            }
+        }
+        add(steps, words, afterLast, depth);
+        return steps;
+    }
+
+    /** Takes the words out of their list. Without any, the operator belongs to the previous step. */
+    private static void add(List<Step> steps, List<String> words, String next, int depth) {
+        boolean locked = String.join(" ", words).matches("(?s).*\\sexec\\s.*\\s--\\s.*");
+        List<Step> inner = ShellLine.in(words)
+                .filter(line -> depth < MAX_DEPTH && !locked)
+                .map(line -> of(line, next, depth + 1))
+                .orElse(List.of());
+        if (!inner.isEmpty()) {
+            steps.addAll(inner);
+        } else if (!words.isEmpty()) {
+            int start = startOfProgram(words);
+            steps.add(new Step(
+                    List.copyOf(words.subList(0, start)), List.copyOf(words.subList(start, words.size())), next));
+        } else if (!steps.isEmpty() && steps.get(steps.size() - 1).next.isEmpty()) {
+            Step last = steps.remove(steps.size() - 1);
+            steps.add(new Step(last.prefix, last.words, next));
+        }
+        words.clear();
+    }
+
+    private static int startOfProgram(List<String> words) {
+        boolean awaitsLockFile = false;
+        for (int at = 0; at < words.size(); at++) {
+            String word = words.get(at);
+            boolean isUser = at > 0
+                    && words.get(at - 1).equals("-u")
+                    && words.subList(0, at).stream().anyMatch(each -> each.endsWith("sudo"))
+                    && words.subList(0, at).stream().noneMatch(INTERPRETER.asMatchPredicate());
+            if (PREFIX.matcher(word).matches() || isUser) {
+                awaitsLockFile |= word.endsWith("flock");
+            } else if (awaitsLockFile) {
+                awaitsLockFile = false;
+            } else {
+                return at;
+            }
+        }
+        return words.size();
+    }
+
+    /** The program or script as written; empty if there is none. */
+    String path() {
+        return words.isEmpty() ? "" : words.get(0);
+    }
+
+    /** The program without its directory and extension. */
+    String name() {
+        return JobNames.baseName(path());
+    }
+
+    /** Whether it does work, unlike {@code cd} or {@code test}. */
+    boolean isMain() {
+        return !words.isEmpty() && !PREPARATION.matcher(path()).matches();
+    }
+
+    boolean isInterpreted() {
+        return prefix.stream().anyMatch(INTERPRETER.asMatchPredicate());
+    }
+
+    /** Whether it is the console of a framework, whose first argument names the task. */
+    boolean isFramework() {
+        return FRAMEWORK.matcher(name()).matches();
+    }
+
+    boolean feedsPipe() {
+        return next.equals("|") || next.equals("|&");
+    }
+}

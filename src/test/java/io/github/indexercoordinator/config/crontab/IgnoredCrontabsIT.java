@@ -1,0 +1,102 @@
+package io.github.indexercoordinator.config.crontab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.indexercoordinator.config.host.ThisUser;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares the files that an import takes from {@code /etc/cron.d} with those that Debian's cron runs. */
+final class IgnoredCrontabsIT {
+    /** Private mounts hide the host's crontabs. Each file has a line that records its name when cron starts. */
+    private static final String FILES = """
+        for folder in /run /var/spool/cron /etc/cron.d; do mount -t tmpfs -o mode=755 none $folder; done
+        : > empty; mount --bind empty /etc/crontab
+        umask 022; mkdir -p ran /etc/cron.d/old; here=$PWD; cd /etc/cron.d
+        for name in shop shop.dpkg-old shop.cron shop.rpmsave writable foreign executable invalid stranger comment; do
+          echo "@reboot root touch $here/ran/$name" > $name
+        done
+        printf '@reboot root touch %s/ran/unfinished' $here > unfinished
+        printf '# no line break' >> comment
+        echo '61 * * * * root true' >> invalid
+        echo '@daily no-such-user true' >> stranger
+        echo 'Read this first.' > README.txt
+        chmod g+w writable; chown 65534 foreign; chmod +x executable; cd $here
+        """;
+
+    private static final Pattern RUNS = Pattern.compile("ran/(\\S+)\\n  # NOT IMPORTED. It runs at boot");
+
+    @TempDir
+    Path base;
+
+    @BeforeEach
+    void needsRootAndCron() {
+        assumeTrue(ThisUser.isRoot() && Files.exists(Path.of("/usr/sbin/cron")), "needs root and cron");
+    }
+
+    @Test
+    void importTakesTheFilesThatCronRuns() throws Exception {
+        List<String> imported = imported("");
+        Process cron = new ProcessBuilder("unshare", "--mount", "sh", "-ec", FILES + "exec /usr/sbin/cron -f -L 0")
+                .directory(base.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            Eventually.eventually(
+                    "cron has run its files",
+                    () -> Files.exists(base.resolve("ran/shop"))
+                            && cron.children().findAny().isEmpty()
+                            && Files.readString(Path.of("/proc/" + cron.pid() + "/stat"))
+                                    .contains("(cron) S"));
+        } finally {
+            cron.destroyForcibly().waitFor();
+        }
+
+        try (Stream<Path> ran = Files.list(base.resolve("ran"))) {
+            assertThat(imported)
+                    .containsExactlyInAnyOrderElementsOf(
+                            ran.map(file -> file.getFileName().toString()).toList())
+                    .containsExactlyInAnyOrder("shop", "executable", "comment");
+        }
+    }
+
+    @Test
+    void cronieHasItsOwnRules() throws Exception {
+        assertThat(imported("mount -t tmpfs none /etc/pam.d; touch /etc/pam.d/crond; rm /etc/cron.d/README.txt\n"))
+                .containsExactlyInAnyOrder("shop", "shop.dpkg-old", "shop.cron", "invalid", "stranger", "comment");
+    }
+
+    private List<String> imported(String setup) throws Exception {
+        try (CoordinatorProcess importer = CoordinatorProcess.start(
+                base,
+                builder -> builder.command()
+                        .addAll(
+                                0,
+                                List.of(
+                                        "unshare",
+                                        "--mount",
+                                        "sh",
+                                        "-ec",
+                                        FILES + setup + "exec \"$@\" /etc/cron.d/*",
+                                        "sh")),
+                "config",
+                "import")) {
+            assertThat(importer.exitCode()).as(importer::err).isEqualTo(65);
+            assertThat(importer.err()).contains("invalid:2").doesNotContain("README");
+            assertThat(importer.out()).contains("NOT IMPORTED. Cron ignores this file");
+            return RUNS.matcher(importer.out())
+                    .results()
+                    .map(found -> found.group(1))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.github.indexercoordinator.config.crontab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.IndexerSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What an import says about the lines that could behave differently as jobs, and how it names them. */
+final class ImportAdviceTest {
+    private static final CronHost DEBIAN =
+            new CronHost("www-data", Map.of("www-data", "/var/www"), ZoneId.of("UTC"), /* isCronie= */ false);
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        cd /srv && php artisan report                           ¦ ´´
+        cd /srv || exit 1; bin/a                                ¦ ´´
+        [ -f .env ] && . ./.env; bin/work                       ¦ ´´
+        bin/dump | gzip > $(hostname).gz                        ¦ ´´
+        bin/dump || bin/alert                                   ¦ ´´
+        date >> log; /usr/bin/php8.2 -f /usr/share/app/cron.php ¦ ´´
+        /usr/bin/curl -fsS https://shop.test/cron               ¦ ´´
+        mysqldump shop | gzip > shop.gz                         ¦ ´´
+        /bin/bash -l -c 'cd /app && bundle exec rake mail'      ¦ ´´
+        sudo -u shop nice -n 5 /usr/local/bin/wp cron event run ¦ ´´
+        /usr/local/bin/backup.sh                                ¦ ´´
+        if [ "$NODE_NAME" = web1 ]; then bin/work; fi           ¦ CONDITION
+        [ "$(date +\\%u)" = 7 ] && bin/monthly                  ¦ CONDITION
+        test -f /srv/maintenance || bin/work                    ¦ CONDITION
+        [[ -f a && $B =~ (c|d) ]] && bin/work                   ¦ CONDITION
+        (( $(date +\\%V) > 2 )) && bin/work                     ¦ CONDITION
+        sh -c '[ -d /mnt/x ] && bin/work'                       ¦ CONDITION
+        bin/is-leader && bin/work                               ¦ CONDITION
+        bin/role web || exit 0; bin/work                        ¦ CONDITION
+        psql -c 'select 1' | grep -q 1 && bin/work              ¦ CONDITION
+        pgrep -f worker.php || php worker.php                   ¦ CONDITION SYSTEM TOOL
+        docker system prune -f                                  ¦ SYSTEM TOOL
+        top -bn1 > top.txt                                      ¦ SYSTEM TOOL
+        nice /usr/bin/find /var/log/app -mtime +7 -delete       ¦ SYSTEM TOOL
+        bin/import && sudo systemctl restart php8.2-fpm         ¦ SYSTEM TOOL
+        echo > /var/log/app.log                                 ¦ SYSTEM TOOL
+        /usr/lib/vendor/check.sh                                ¦ SYSTEM TOOL
+        sudo systemctl restart php8.2-fpm                       ¦ NOT IMPORTED
+        [ "$(hostname -s)" = web1 ] && bin/work                 ¦ NOT IMPORTED
+        H=`uname -n`; if [ $H = web1 ]; then bin/work; fi       ¦ NOT IMPORTED
+        hostname | grep -q web1 && bin/work                     ¦ NOT IMPORTED
+        case $HOSTNAME in web1) bin/work;; esac                 ¦ NOT IMPORTED
+        """)
+    void onlyPlainApplicationLinesHaveNoComment(String line, String expected) throws Exception {
+        CrontabImport result = imported("@daily " + line);
+
+        assertThat(Stream.of("CONDITION", "SYSTEM TOOL", "NOT IMPORTED")
+                        .filter(label -> text(result).contains("# " + label))
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
+        assertThat(String.join("\n", result.summary()))
+                .contains(
+                        "with a condition: " + (expected.contains("CONDITION") ? 1 : 0),
+                        "own server: " + (expected.contains("TOOL") ? 1 : 0));
+    }
+
+    @Test
+    void conditionCommentExplainsBothTraps() throws Exception {
+        assertThat(text(imported("@daily [ -d /mnt/x ] && bin/work"))).contains("set nodes", "TEST || exit 0; WORK");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        bin/invoices >/dev/null                  ¦ true  ¦ bin/invoices >/dev/null
+        bin/invoices 2>&1 >/dev/null             ¦ true  ¦ bin/invoices 2>&1 >/dev/null
+        bin/invoices >> log                      ¦ true  ¦ bin/invoices >> log
+        bin/a && bin/b >/dev/null 2>&1           ¦ true  ¦ bin/a && bin/b >/dev/null 2>&1
+        bin/a | bin/b >/dev/null 2>&1            ¦ true  ¦ bin/a | bin/b >/dev/null 2>&1
+        cd /srv && bin/a x >/dev/null 2>&1       ¦ false ¦ bin/a x
+        bin/a >> log 2>&1                        ¦ false ¦ bin/a >> log 2>&1
+        (bin/a && bin/b) > /dev/null 2>/dev/null ¦ false ¦ (bin/a && bin/b)
+        flock /a -c 'bin/a >log 2>&1'            ¦ false ¦ bin/a >log 2>&1
+        bash -c 'bin/a &>log'                    ¦ false ¦ bash -c 'bin/a &>log'
+        """)
+    void outputThatCronMailedCausesAWarning(String line, boolean warns, String command) throws Exception {
+        String yaml = text(imported("MAILTO=ops@example.com\n@daily " + line));
+
+        assertThat(yaml.contains("warnOnOutput: true")).isEqualTo(warns);
+        assertThat(yaml.contains("always prints")).isEqualTo(warns);
+        assertThat(load(yaml, "").indexers().values())
+                .singleElement()
+                .returns(List.of("/bin/sh", "-c", command), IndexerSettings::command);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "MAILTO=\"\"", "MAILTO=ops\nMAILTO="})
+    void withoutARecipientOutputIsNoProblem(String variables) throws Exception {
+        assertThat(text(imported(variables + "\n@daily bin/a"))).doesNotContain("warnOnOutput: true");
+    }
+
+    @Test
+    void exampleTargetCanBeCopied() throws Exception {
+        String yaml = text(imported("MAILTO=ops@example.com, root\n@daily bin/a"));
+        String example = yaml.lines()
+                .filter(line -> line.startsWith("#   "))
+                .map(line -> line.substring(4))
+                .collect(Collectors.joining("\n"));
+
+        assertThat(example).contains("to: [\"ops@example.com\", \"root@localhost\"]");
+        assertThat(load(yaml, example).notifications().targets()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        ⏎#Ansible: feed⏎A⏎B                                                 ¦ 1
+        ⏎# Begin Whenever generated tasks for: x⏎A⏎⏎A⏎# End Whenever generated tasks for: x⏎B ¦ 2
+        ⏎# HEADER: This file was autogenerated by puppet.⏎⏎A⏎B              ¦ 2
+        ⏎#~ MAGENTO START 69dd⏎A⏎#~ MAGENTO END 69dd⏎B                      ¦ 1
+        ⏎# DO NOT EDIT THIS FILE - edit the master and reinstall.⏎A         ¦ 0
+        """)
+    void generatedLinesArePointedOut(String crontab, int count) throws Exception {
+        CrontabImport result =
+                imported(crontab.replaceAll("⏎([AB])", "⏎@daily bin/$1").replace('⏎', '\n'));
+
+        assertThat(result.yaml())
+                .filteredOn(line -> line.contains("# GENERATED"))
+                .hasSize(count);
+    }
+
+    @Test
+    void argumentsAndCommentsNameAndDescribeJobs() throws Exception {
+        String crontab = """
+            # m h dom mon dow command
+            @daily cd /x || exit 1; bin/a
+            # Sends the German feed
+            @daily bin/feed --store=de
+            #@daily bin/feed --old
+            @daily bin/feed --store=fr --password secretword
+            @daily curl https://shop.test/cron/mail.php
+            # the password is hunter
+            @daily curl https://shop.test/cron/stock.php?key=hunter
+            #Ansible: Nightly backup
+            @daily bin/backup
+            @weekly bin/backup
+            """;
+
+        assertThat(load(text(imported(crontab)), "").indexers().values())
+                .map(job -> (job.id() + " " + job.policy().description()).strip())
+                .containsExactlyInAnyOrder(
+                        "a",
+                        "feed_de Sends the German feed",
+                        "feed_fr",
+                        "curl_mail",
+                        "curl_stock",
+                        "backup_nightly_backup Nightly backup",
+                        "backup");
+    }
+
+    @Test
+    void commentOnShellDoesNotPromiseToCoverLists() throws Exception {
+        assertThat(text(imported("SHELL=/bin/bash\n@daily bin/dump | gzip > dump.gz")))
+                .contains("does not affect a command that is a list");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "4000, V%1$d=x⏎@daily bin/a%1$d",
+        "4000, @daily cd /srv/shop/current && bin/a%1$d --store=de >> var/log/a.log"
+    })
+    void resultThatNoNodeWouldReadIsRefused(int lines, String line) {
+        String crontab = IntStream.range(0, lines)
+                .mapToObj(number -> line.formatted(number).replace('⏎', '\n'))
+                .collect(Collectors.joining("\n"));
+
+        assertThatThrownBy(() -> imported(crontab)).hasMessageContaining("import each part");
+    }
+
+    private static CrontabImport imported(String crontab) throws Exception {
+        return new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ false), DEBIAN);
+    }
+
+    private static String text(CrontabImport result) {
+        return String.join("\n", result.yaml());
+    }
+
+    private Configuration load(String yaml, String settings) throws Exception {
+        Files.writeString(folder.resolve("cron.yaml"), yaml);
+        Path main = Files.writeString(folder.resolve("c.yaml"), "include: cron.yaml\n" + settings);
+        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(main);
+    }
+}
