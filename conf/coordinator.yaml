@@ -224,7 +224,7 @@ defaults:
   whenBusy: skip
   # repeat or fail. Use fail for jobs that are not safe to rerun, such as sending mail.
   onInterrupt: repeat
-  # A cron expression in quotes, such as "*/10 * * * *" or "@daily", or a list of them.
+  # A cron expression in quotes, such as "*/10 * * * *", "0 4 L * *", "@daily" or "@every 10s", or a list of them.
   schedule: ""
   scheduleZone: UTC
   catchUp: 0s

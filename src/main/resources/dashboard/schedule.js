@@ -15,13 +15,13 @@ import { at, length, moment } from "./times.js";
 const BROWSER_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /**
- * Names the zone unless it is the one in which the page shows times.
+ * Names the zone unless it is the one in which the page shows times, or has no effect.
  * @param {Schedule[]} schedules at least one, all in the same zone
  */
 function cronText(schedules) {
   const text = schedules.map(({ cron }) => cron).join(" and ");
   const { zone } = schedules[0];
-  return zone === BROWSER_ZONE ? text : `${text} (${zone})`;
+  return zone === BROWSER_ZONE || schedules.every(({ cron }) => /^@every/i.test(cron)) ? text : `${text} (${zone})`;
 }
 
 /**

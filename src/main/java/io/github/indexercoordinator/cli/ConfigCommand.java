@@ -131,12 +131,15 @@ final class ConfigCommand extends Subcommand {
     }
 
     private void printUpcoming(IndexerSettings job, Timetable schedule, Instant now) {
-        DateTimeFormatter format = DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH)
-                .withZone(schedule.zone());
         boolean enabled = job.policy().enabled();
-        say(job.id() + ": " + schedule.expression() + " (" + schedule.zone() + ")" + (enabled ? "" : ", disabled"));
-        Stream.iterate(schedule.next(now), schedule::next)
+        List<Instant> slots = Stream.iterate(schedule.next(now), schedule::next)
                 .limit(enabled ? UPCOMING_RUNS : 0)
-                .forEach(slot -> say("  " + format.format(slot)));
+                .toList();
+        String seconds = slots.stream().allMatch(slot -> slot.getEpochSecond() % 60 == 0) ? "" : ":ss";
+        DateTimeFormatter format = DateTimeFormatter.ofPattern(
+                        "EEE uuuu-MM-dd HH:mm" + seconds + " xxx", Locale.ENGLISH)
+                .withZone(schedule.zone());
+        say(job.id() + ": " + schedule.expression() + " (" + schedule.zone() + ")" + (enabled ? "" : ", disabled"));
+        slots.forEach(slot -> say("  " + format.format(slot)));
     }
 }

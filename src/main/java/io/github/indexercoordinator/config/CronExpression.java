@@ -2,8 +2,11 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.time.Duration;
 import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,17 +15,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cron expression in the syntax of Debian's crontab(5), evaluated in local time without clock changes. Immutable; two
- * expressions are equal if their text is.
+ * A cron expression in the syntax of Debian's crontab(5) with the calendar forms {@code L} and {@code #}, evaluated in
+ * local time without clock changes; or an interval such as {@code @every 10s}. Immutable; two expressions are equal if
+ * their text is.
  */
 public final class CronExpression {
     private static final Pattern BLANKS = Pattern.compile("[\\s\\h]+");
-    private static final Pattern QUARTZ_WEEKDAY = Pattern.compile("(?<![/0-9])0?[1-7](?![0-9])");
+    private static final Pattern QUARTZ_WEEKDAY = Pattern.compile("(?<![/#0-9])0?[1-7](?![0-9])");
     private static final List<String> QUARTZ_WEEKDAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final Map<String, String> NICKNAMES = Map.of(
             "@hourly", "0 * * * *",
@@ -33,12 +38,17 @@ public final class CronExpression {
             "@yearly", "0 0 1 1 *",
             "@annually", "0 0 1 1 *");
 
+    private static final Pattern EVERY = Pattern.compile("(?i)@every\\b ?(.*)");
+    private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
+
     private final String text;
     private final List<CronPattern> alternatives;
+    private final Optional<Duration> interval;
 
-    private CronExpression(String text, List<CronPattern> alternatives) {
+    private CronExpression(String text, List<CronPattern> alternatives, Optional<Duration> interval) {
         this.text = text;
         this.alternatives = List.copyOf(alternatives);
+        this.interval = interval;
     }
 
     /** One expression, a list, or the empty text for none. A list of one is shown, and so hashed, like its only item. */
@@ -68,6 +78,10 @@ public final class CronExpression {
 
     /** Beyond cron's syntax, version 0.1.0 accepted alternatives of whole expressions (||) and of fields (|). */
     static CronExpression parse(String text) throws UnfitException {
+        Matcher every = EVERY.matcher(text);
+        if (every.matches()) {
+            return new CronExpression(text, List.of(), Optional.of(interval(every.group(1))));
+        }
         List<CronPattern> alternatives = new ArrayList<>();
         for (String line : text.split(" ?\\|\\| ?", -1)) {
             String[] fields = NICKNAMES
@@ -85,7 +99,20 @@ public final class CronExpression {
                 alternatives.add(new CronPattern(alternative(fields, i, count)));
             }
         }
-        return new CronExpression(text, alternatives);
+        return new CronExpression(text, alternatives, Optional.empty());
+    }
+
+    private static Duration interval(String text) throws UnfitException {
+        try {
+            Duration interval = Durations.read(text);
+            if (interval.compareTo(SHORTEST_INTERVAL) >= 0 && interval.toNanosPart() == 0) {
+                return interval;
+            }
+        } catch (UnfitException malformed) {
+            // Its advice is meant for limits, which can be turned off.
+        }
+        throw new UnfitException(
+                "@every needs a duration in whole seconds, from 5s, such as \"@every 10s\" or \"@every 90m\"");
     }
 
     private static String[] alternative(String[] fields, int index, int count) {
@@ -103,16 +130,43 @@ public final class CronExpression {
         }
         if (fields[0].startsWith("@")) {
             return "must be exactly one of " + String.join(", ", new TreeSet<>(NICKNAMES.keySet()))
-                    + ", or five fields";
+                    + ", @every DURATION, or five fields";
         }
         if (fields[0].contains("TZ=")) {
             return "must not include a time zone; set scheduleZone instead";
+        }
+        Optional<String> equivalent = withoutSeconds(fields);
+        if (equivalent.isPresent()) {
+            return "must have five fields, but has " + fields.length
+                    + "; if the first is seconds, as in Spring and Quartz, write \"" + equivalent.get() + '"';
         }
         return "must have five fields (minute, hour, day, month, weekday) such as \"30 2 * * *\", but has "
                 + fields.length + (fields.length > 5 ? "; leave out seconds, year, user and command" : "")
                 + (fields.length == 6 || fields.length == 7
                         ? ". Quartz numbers weekdays differently, so write their names"
                         : "");
+    }
+
+    /** The expression that has the same times as one of Spring or Quartz, if there is one. */
+    private static Optional<String> withoutSeconds(String[] fields) {
+        if (fields.length != 6 && !(fields.length == 7 && fields[6].equals("*"))) {
+            return Optional.empty();
+        }
+        String rest = String.join(" ", List.of(fields).subList(1, 6));
+        try {
+            BitSet seconds = CronField.MINUTE.parse(fields[0]);
+            int step = 60 / seconds.cardinality();
+            boolean isRegular =
+                    step * seconds.cardinality() == 60 && seconds.stream().allMatch(second -> second % step == 0);
+            // Spring and Quartz number the weekdays differently, and Spring requires both day fields to match.
+            boolean sameDays = fields[5].equals("*") || (fields[3].equals("*") && !fields[5].matches("(.*[^#])?\\d.*"));
+            if (!isRegular || !sameDays || (step < 60 && !rest.equals("* * * * *"))) {
+                return Optional.empty();
+            }
+            return Optional.of(parse(step == 60 ? rest : "@every " + step + "s").text);
+        } catch (UnfitException none) {
+            return Optional.empty();
+        }
     }
 
     /** If this looks like Quartz with numbered weekdays: the same expression with the names of Quartz's days. */
@@ -131,8 +185,18 @@ public final class CronExpression {
                 : Optional.of(String.join(" ", fields).replace('?', '*'));
     }
 
-    /** The first matching minute after the given time. */
+    /** The length of {@code @every}, whose slots do not depend on a time zone. */
+    Optional<Duration> interval() {
+        return interval;
+    }
+
+    /** The first matching time after the given one. An interval takes both as UTC. */
     LocalDateTime next(LocalDateTime after) {
+        if (interval.isPresent()) {
+            long length = interval.get().toSeconds();
+            long slots = Math.floorDiv(after.toEpochSecond(ZoneOffset.UTC), length) + 1;
+            return LocalDateTime.ofEpochSecond(slots * length, 0, ZoneOffset.UTC);
+        }
         return alternatives.stream()
                 .map(pattern -> pattern.next(after))
                 .min(Comparator.naturalOrder())
@@ -141,7 +205,7 @@ public final class CronExpression {
 
     /** Whether it describes an interval instead of times of day. */
     boolean everyHour() {
-        return alternatives.get(0).everyHour();
+        return interval.isPresent() || alternatives.get(0).everyHour();
     }
 
     List<CronPattern> alternatives() {

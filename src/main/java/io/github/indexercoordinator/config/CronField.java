@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The five fields of a cron expression, in order. */
 enum CronField {
@@ -18,8 +19,14 @@ enum CronField {
     private static final Pattern ELEMENT =
             Pattern.compile("(?:\\*|(?=/)|\\+?(?<from>\\w+)(?:-(?<to>\\w+))?)(?:/(?<step>[0-9]{1,9}))?");
 
-    private static final Pattern QUARTZ_DAY =
-            Pattern.compile("(?i)L(W|-\\d+)?|\\d+[LW]|(MON|TUE|WED|THU|FRI|SAT|SUN)L|\\w+#\\d");
+    private static final Pattern NTH_WEEKDAY = Pattern.compile("(?i)(?<day>\\w+?)(?:#(?<nth>\\d{1,9})|L)");
+    private static final Pattern UNSUPPORTED_DAY = Pattern.compile("(?i)L(W|-\\d+)|\\d+[LW]");
+
+    /** Among the values of {@link #DAY}, the last day of the month. */
+    static final int LAST_DAY = 32;
+
+    /** The place of a month's last weekday of its kind, for {@link #nthWeekday}. */
+    static final int LAST = 6;
 
     private final int min;
     private final int max;
@@ -41,12 +48,43 @@ enum CronField {
     }
 
     private void add(String text, BitSet values) throws UnfitException {
-        if ((this == DAY || this == WEEKDAY) && QUARTZ_DAY.matcher(text).matches()) {
+        Matcher nth = NTH_WEEKDAY.matcher(text);
+        if (this == DAY && text.equalsIgnoreCase("L")) {
+            values.set(LAST_DAY);
+        } else if (this == DAY && UNSUPPORTED_DAY.matcher(text).matches()) {
+            throw invalid(
+                    text, "is not supported; write L for the last day of the month, or MON#1 or FRIL as the weekday");
+        } else if (this == WEEKDAY && nth.matches()) {
+            values.set(nthWeekday(text, nth.group("day"), nth.group("nth")));
+        } else {
+            addRange(text, values);
+        }
+    }
+
+    /** Among the values of {@link #WEEKDAY}, the nth of a month. Monday is 1, and Sunday 7. */
+    static int nthWeekday(int nth, int weekday) {
+        return 8 * nth + weekday;
+    }
+
+    private int nthWeekday(String text, String day, @Nullable String nth) throws UnfitException {
+        int weekday = valueOfName(day.toLowerCase(Locale.ROOT));
+        if (weekday < 0) {
             throw invalid(
                     text,
-                    "uses Quartz's L, W or #, which are not supported; select all days that it can be," + " such as "
-                            + (this == DAY ? "28-31" : "every Friday") + ", and test the date in the command");
+                    "needs the day's name, as in MON#1 or FRIL, because Quartz and cron number the days differently");
         }
+        if (nth != null && !nth.matches("[1-5]")) {
+            throw invalid(text, "needs a number from 1 to 5 after the #; for the last one, write " + day + "L");
+        }
+        return nthWeekday(nth == null ? LAST : Integer.parseInt(nth), weekday == 0 ? 7 : weekday);
+    }
+
+    /** Whether these values of the field include a calendar form, such as {@code L} or {@code MON#1}. */
+    boolean hasCalendarForm(BitSet values) {
+        return values.length() > max + 1;
+    }
+
+    private void addRange(String text, BitSet values) throws UnfitException {
         Matcher element = ELEMENT.matcher(text);
         if (!element.matches()) {
             throw invalid(text, "is not a value, a range such as 1-5 or a step such as */2");

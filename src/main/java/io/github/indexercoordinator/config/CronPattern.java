@@ -44,6 +44,11 @@ final class CronPattern {
         day = Field.parse(CronField.DAY, fields[2]);
         month = Field.parse(CronField.MONTH, fields[3]);
         weekday = Field.parse(CronField.WEEKDAY, fields[4]);
+        if ((CronField.DAY.hasCalendarForm(day.values) && !weekday.isUnrestricted())
+                || (CronField.WEEKDAY.hasCalendarForm(weekday.values) && !day.isUnrestricted())) {
+            throw new UnfitException(
+                    "with L or #, the other day field must be *; to combine days, write a list of schedules");
+        }
         if (calendarCycle().noneMatch(this::matches)) {
             throw new UnfitException(
                     Types.quote(String.join(" ", fields)) + " never runs because that date does not exist");
@@ -75,15 +80,24 @@ final class CronPattern {
     }
 
     private boolean matchesBothDays(LocalDate date) {
-        return month.contains(date.getMonthValue())
-                && day.contains(date.getDayOfMonth())
-                && weekday.contains(date.getDayOfWeek().getValue());
+        return month.contains(date.getMonthValue()) && matchesDay(date) && matchesWeekday(date);
     }
 
     private boolean matchesEitherDay(LocalDate date) {
-        return month.contains(date.getMonthValue())
-                && (day.contains(date.getDayOfMonth())
-                        || weekday.contains(date.getDayOfWeek().getValue()));
+        return month.contains(date.getMonthValue()) && (matchesDay(date) || matchesWeekday(date));
+    }
+
+    private boolean matchesDay(LocalDate date) {
+        return day.contains(date.getDayOfMonth())
+                || (day.contains(CronField.LAST_DAY) && date.getDayOfMonth() == date.lengthOfMonth());
+    }
+
+    private boolean matchesWeekday(LocalDate date) {
+        int value = date.getDayOfWeek().getValue();
+        boolean isLast = date.getDayOfMonth() + 7 > date.lengthOfMonth();
+        return weekday.contains(value)
+                || weekday.contains(CronField.nthWeekday((date.getDayOfMonth() + 6) / 7, value))
+                || (isLast && weekday.contains(CronField.nthWeekday(CronField.LAST, value)));
     }
 
     /** Debian's cron requires both day fields to match as soon as one starts with a star, even with a step. */

@@ -2,7 +2,9 @@ package io.github.indexercoordinator.config;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -43,13 +45,18 @@ record ExpectationWarnings(Values values) {
     /** Measured in local time, because the overdue rule allows for daylight saving changes. */
     private static Optional<Duration> gapLongerThan(Duration limit, Timetable schedule) {
         return slots(schedule)
-                .map(slot -> slot.atZone(schedule.zone()).toLocalDateTime())
-                .map(slot -> Duration.ofMinutes(schedule.schedules().stream()
-                        .mapToLong(each -> slot.until(each.expression().next(slot), ChronoUnit.MINUTES))
-                        .min()
-                        .orElseThrow()))
+                .map(slot -> schedule.schedules().stream()
+                        .map(each -> gapAfter(slot, each))
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow())
                 .filter(gap -> gap.compareTo(limit) > 0)
                 .findFirst();
+    }
+
+    private static Duration gapAfter(Instant slot, Schedule schedule) {
+        LocalDateTime local = LocalDateTime.ofInstant(
+                slot, schedule.expression().interval().isPresent() ? ZoneOffset.UTC : schedule.zone());
+        return Duration.between(local, schedule.expression().next(local));
     }
 
     private static boolean covers(Timetable own, Timetable expected) {

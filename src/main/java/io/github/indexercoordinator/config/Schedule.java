@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * repeated hour, or at the moment when an hour is skipped. An expression that matches every hour keeps its interval.
  *
  * @param expression the cron expression
- * @param zone the time zone of the expression
+ * @param zone the time zone of the expression; {@code @every} ignores it
  */
 public record Schedule(CronExpression expression, ZoneId zone) {
     // Clocks are set back by less; how far back the first of two passings can begin.
@@ -29,6 +29,11 @@ public record Schedule(CronExpression expression, ZoneId zone) {
      * @param after the moment, which is excluded
      */
     public Instant next(Instant after) {
+        if (expression.interval().isPresent()) {
+            return expression
+                    .next(LocalDateTime.ofInstant(after, ZoneOffset.UTC))
+                    .toInstant(ZoneOffset.UTC);
+        }
         ZoneRules rules = zone.getRules();
         TreeSet<Instant> slots = new TreeSet<>();
         LocalDateTime time =
@@ -47,7 +52,8 @@ public record Schedule(CronExpression expression, ZoneId zone) {
         List<String> differences = new ArrayList<>();
         if (expression.alternatives().stream().anyMatch(CronPattern::cronSelectsDifferentDays)) {
             differences.add("runs when either the day or the weekday matches, but cron would require both;"
-                    + " to keep cron's meaning, restrict one field and test the other in the command");
+                    + " for a day such as the first Monday or the last Friday, write * * MON#1 or * * FRIL after the time, or else"
+                    + " restrict one field and test the other in the command");
         }
         if (expression.alternatives().stream().anyMatch(CronPattern::isIntervalOnlyForCron)
                 && zone.getRules().getTransitionRules().stream().anyMatch(this::runsDuring)) {

@@ -39,6 +39,11 @@ public record TriggerSlot(Duration length) {
         }
     }
 
+    /** The id of a schedule's slot. It has seconds unless the slot is a whole minute. */
+    public static String ofScheduled(Instant slot) {
+        return (slot.getEpochSecond() % 60 == 0 ? MINUTES : SECONDS).format(slot);
+    }
+
     /** Whether a crontab line with this interval gets a different slot for every call, in any time zone. */
     public boolean fitsEveryHour() {
         return length.compareTo(Duration.ofMinutes(1)) <= 0 || divides(Duration.ofHours(1));

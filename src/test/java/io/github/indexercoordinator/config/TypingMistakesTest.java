@@ -134,8 +134,8 @@ final class TypingMistakesTest {
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
             command: [curl, http://host/x?a=1]  ¦ contains ? needs quotes
             timeout: never                      ¦ write 0s
-            schedule: '0 3 L * *'               ¦ Quartz's L, W or #
-            schedule: '0 3 ? * 6#3'             ¦ Quartz's L, W or #
+            schedule: '0 3 LW * *'              ¦ write L for the last day
+            schedule: '0 3 ? * 6#3'             ¦ needs the day's name
             """)
     void anErrorNamesItsCause(String setting, String cause) {
         assertThat(load().faultsOf("indexers:\n  a:\n    " + setting))

@@ -134,7 +134,8 @@ public final class Crontab {
                     "expected NAME=value, or five time fields" + (hasUserColumn ? ", a user" : "") + " and a command");
         }
         if (times == 1 && !NICKNAME.matcher(words.get(0)).matches()) {
-            throw new UnfitException("cron does not know this @ name; use one such as @daily");
+            throw new UnfitException(
+                    "cron does not know this @ name; use one such as @daily, or @every in a job's schedule");
         }
         for (int field = 0; times > 1 && field < times; field++) {
             checkField(field, words.get(field));
@@ -155,7 +156,10 @@ public final class Crontab {
     private static void checkField(int index, String field) throws UnfitException {
         if (!Stream.of(field.split(",", -1)).allMatch(ELEMENT.asMatchPredicate())) {
             throw new UnfitException(
-                    "the " + FIELDS.get(index) + " is not a value, a range such as 1-5 or a step such as */2");
+                    "the " + FIELDS.get(index) + " is not a value, a range such as 1-5 or a step such as */2"
+                            + (field.matches(".*(L\\b|#).*")
+                                    ? "; cron has no L or #, but a job's schedule accepts L, MON#1 and FRIL"
+                                    : ""));
         }
         String[] alone = {"*", "*", "*", "*", "*"};
         alone[index] = ("*," + field + ",*").replaceAll("/\\d+", "").replaceAll("[-~,]+", ",");

@@ -197,6 +197,10 @@ final class Translation {
                             : "keep the line only on those servers, as nodes does for a job."));
             notes.add("If TEST && WORK declines, the run counts as a failure: write TEST || exit 0; WORK.");
         }
+        if (dependence.testsDate()) {
+            notes.add("A job's schedule can replace a test of the date: \"0 4 L * *\" is the last day of the month,"
+                    + " \"0 4 * * MON#1\" its first Monday, and \"0 4 * * FRIL\" its last Friday.");
+        }
         if (dependence.mayMaintainServer()) {
             notes.add(
                     "SYSTEM TOOL: does this line maintain its own server? If so, remove this job and keep the line in cron"

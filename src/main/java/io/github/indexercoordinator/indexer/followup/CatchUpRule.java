@@ -18,8 +18,6 @@ final class CatchUpRule {
     /** Leaves a slot to the regular schedule for this long. Both use the same trigger id, so a race is harmless. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
-    private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
-
     private final Timetable schedule;
     private final Duration window;
 
@@ -52,10 +50,10 @@ final class CatchUpRule {
                 .filter(slot -> !slot.isAfter(now.minus(GRACE)) && !slot.isBefore(now.minus(window)))
                 .filter(slot -> slot.isAfter(baseline(ledger, now).since()))
                 .filter(slot -> slot.toEpochMilli() * 1000 > ledger.pause().untilMicros())
-                .filter(slot -> !ledger.triggerIds().containsKey(TriggerRequest.key(SLOT.id(slot))))
-                .filter(slot -> !SlotCall.hasTaken(ledger, SLOT.id(slot)))
+                .filter(slot -> !ledger.triggerIds().containsKey(TriggerRequest.key(TriggerSlot.ofScheduled(slot))))
+                .filter(slot -> !SlotCall.hasTaken(ledger, TriggerSlot.ofScheduled(slot)))
                 .filter(slot -> FollowUp.catchUpOf(slot).neededIn(ledger))
-                .map(slot -> Trigger.ofFollowUp(job.name(), SLOT.id(slot), FollowUp.catchUpOf(slot)));
+                .map(slot -> Trigger.ofFollowUp(job.name(), TriggerSlot.ofScheduled(slot), FollowUp.catchUpOf(slot)));
     }
 
     private Optional<Instant> newestSlot(Instant now) {
@@ -74,7 +72,7 @@ final class CatchUpRule {
             return Optional.empty();
         }
         Instant limit = now;
-        while (Duration.between(found, limit).compareTo(SLOT.length()) >= 0) {
+        while (Duration.between(found, limit).toSeconds() > 0) {
             Instant middle = found.plus(Duration.between(found, limit).dividedBy(2));
             Instant next = schedule.next(middle);
             if (next.isAfter(now)) {

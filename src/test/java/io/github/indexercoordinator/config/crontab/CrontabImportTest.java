@@ -86,6 +86,9 @@ final class CrontabImportTest {
         60 * * * * work                              ¦ INVALID at tab:1: the minute "60"
         5/10 * * * * work                            ¦ INVALID
         * * * * * * work                             ¦ INVALID
+        0 4 L * * work                               ¦ INVALID
+        0 4 * * MON#1 work                           ¦ a job's schedule accepts L
+        @every 10s work                              ¦ INVALID
         export A=b                                   ¦ INVALID
         """)
     void otherLineBecomesACommentWithTheReason(String crontab, String reason) throws Exception {

@@ -77,6 +77,12 @@ final class ImportAdviceTest {
     }
 
     @Test
+    void dateConditionIsOfferedTheCalendarForms() throws Exception {
+        assertThat(text(imported("0 4 1-7 * * [ $(date +\\%u) = 7 ] && bin/monthly")))
+                .contains("MON#1", "FRIL");
+    }
+
+    @Test
     void conditionCommentExplainsBothTraps() throws Exception {
         assertThat(text(imported("@daily [ -d /mnt/x ] && bin/work"))).contains("set nodes", "TEST || exit 0; WORK");
     }

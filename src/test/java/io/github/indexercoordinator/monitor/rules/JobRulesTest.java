@@ -196,6 +196,15 @@ final class JobRulesTest {
                 .startsWith(remedy);
     }
 
+    @ParameterizedTest
+    @CsvSource({"95, ''", "125, overdue price"})
+    void intervalOfSecondsGetsAMinuteBeforeItIsOverdue(int secondsSinceRun, String problems) throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("schedule: '@every 5s'");
+        fleet.ran("web1", "schedule", "succeeded", Duration.ofSeconds(secondsSinceRun));
+
+        assertThat(fleet.problems()).isEqualTo(problems);
+    }
+
     @Test
     void jobWithAPendingRetryIsNotFailingYet() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("retries: [5m]");

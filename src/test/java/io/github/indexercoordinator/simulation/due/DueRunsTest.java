@@ -17,6 +17,7 @@ final class DueRunsTest {
     private static final List<String> SITUATIONS = List.of(
             "healthy histories",
             "due: slot",
+            "slots with seconds",
             "due: trigger",
             "due: expected run",
             "slot call: GRANTED",

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.guard.GuardTerm;
@@ -20,7 +21,6 @@ import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -88,7 +88,7 @@ public final class History {
             int index = i;
             world.after(world.upTo(3 * SECOND), () -> startNode(index));
         }
-        world.at(nextMinute(0), this::onFullMinute);
+        world.at((nextMinute(0) - 1) % tick() + 1, this::onTick);
         new Scenario(this).plan();
         long end = SHORTEST;
         if (stores.areSeveral()) {
@@ -282,18 +282,24 @@ public final class History {
         return Host.time(Host.instant(time).truncatedTo(ChronoUnit.MINUTES)) + MINUTE;
     }
 
-    private void onFullMinute() {
+    /** The distance between the times that can be slots. */
+    private long tick() {
+        return setup.hasInterval ? 5 * SECOND : MINUTE;
+    }
+
+    private void onTick() {
         Instant now = Host.instant(world.now());
         for (IndexerSettings job : configuration().indexers().values()) {
-            if (job.schedule()
-                    .filter(schedule -> schedule.next(now.minusSeconds(1)).equals(now))
+            if (Timetable.of(job)
+                    .filter(times -> times.next(now.minusSeconds(1)).equals(now))
                     .isPresent()) {
-                String id = new TriggerSlot(Duration.ofMinutes(1)).id(now);
+                String id = TriggerSlot.ofScheduled(now);
+                facts.count(now.getEpochSecond() % 60 == 0 ? "slots at full minutes" : "slots with seconds");
                 dueRuns.add(job.id(), DueRunCheck.Cause.SLOT, world.now(), id);
             }
         }
         liveNodes().forEach(node -> node.host.after(world.upTo(5 * MS), node::pollSchedules));
-        world.after(MINUTE, this::onFullMinute);
+        world.after(tick(), this::onTick);
     }
 
     void answered(Host node, Trigger trigger, long sentAt, JsonObject decision) {

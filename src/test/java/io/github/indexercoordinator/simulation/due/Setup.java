@@ -43,6 +43,9 @@ final class Setup {
     /** Whether two jobs keep their groups busy all the time, so that a job of all groups needs a reservation. */
     final boolean congested;
 
+    /** Whether a job has slots between full minutes. They are multiples of five seconds. */
+    final boolean hasInterval;
+
     private final Random random;
     private final Map<String, String> jobs = new LinkedHashMap<>();
     private final int maxRuns;
@@ -63,6 +66,14 @@ final class Setup {
             jobs.put("full", dailySchedule() + ", group: all");
         } else {
             List.of("alpha", "beta", "gamma").forEach(job -> jobs.put(job, randomJob()));
+        }
+        hasInterval = !congested && random.nextInt(8) == 0;
+        if (hasInterval) {
+            List<String> keys = new ArrayList<>(
+                    List.of(random.nextBoolean() ? "schedule: '@every 10s'" : "schedule: ['@every 25s', '* * * * *']"));
+            addSometimes(keys, 3, "catchUp: 1h");
+            addSometimes(keys, 4, "whenBusy: queue");
+            jobs.put("often", String.join(", ", keys));
         }
     }
 
