@@ -11,6 +11,7 @@ import io.github.indexercoordinator.node.NodeVertx;
 import io.github.indexercoordinator.node.VertxRequirements;
 import io.github.indexercoordinator.trigger.EventBusTriggerVerticle;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -76,7 +77,7 @@ public final class EmbeddedNode {
      * @param configurationFile the fleet's configuration
      * @return completes when the node accepts triggers, even if a lock store is down; fails with a {@link
      *     ConfigurationException} if the configuration is invalid, and with an {@link IllegalStateException} if the
-     *     application's Vert.x is too old for the configured stores
+     *     application's Vert.x or Netty is too old for the configuration
      */
     public static Future<EmbeddedNode> start(Vertx vertx, Path configurationFile) {
         return start(vertx, configurationFile, Map.of());
@@ -178,6 +179,26 @@ public final class EmbeddedNode {
     }
 
     /**
+     * Stops the node like {@link #close}, and blocks until it has closed. Use it as a framework's destroy method, as in
+     * Spring's {@code @Bean(destroyMethod = "stop")}, so that jobs end before the objects that they use.
+     *
+     * <p>It takes at most {@code stop.wait} and {@code killGrace}, plus the time to release the locks. An interrupt does
+     * not end the wait.
+     *
+     * @throws IllegalStateException on a Vert.x event loop, without stopping the node
+     */
+    public void stop() {
+        if (Context.isOnEventLoopThread()) {
+            throw new IllegalStateException("stop() blocks, which an event loop must not do; call close() instead");
+        }
+        Future<Void> closing = close();
+        // A future of a closed Vertx notifies no new listener.
+        if (!closing.succeeded()) {
+            closing.toCompletionStage().toCompletableFuture().join();
+        }
+    }
+
+    /**
      * Configures a node from code. Its settings override the file's, and {@code COORDINATOR_*} environment variables
      * override both. The node opens a port only if {@code http.port} or {@code http.host} is set. Not thread-safe.
      */
@@ -275,7 +296,8 @@ public final class EmbeddedNode {
          * Adds a job that runs on a schedule.
          *
          * @param name the job's name
-         * @param schedule a cron expression, in UTC unless {@code scheduleZone} is set
+         * @param schedule a cron expression, in UTC unless {@code scheduleZone} is set, or an interval such as {@code
+         *     @every 10s}
          * @param job its work
          * @return this builder
          * @throws IllegalArgumentException if a job with this name was already added

@@ -3,12 +3,14 @@ package io.github.indexercoordinator;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.guard.HandlerProcess;
 import io.github.indexercoordinator.guard.OutputLines;
 import io.github.indexercoordinator.guard.UnprovenEndException;
 import io.github.indexercoordinator.indexer.CommandEnvironment;
+import io.github.indexercoordinator.indexer.HandlerOutput;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -22,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * One call of a handler: a process to the node, and a context to the handler. The node's calls come from a thread that
@@ -33,6 +36,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
     private final GuardedCommand command;
     private final BootClock clock;
     private final OutputLines output;
+    private final Consumer<Throwable> failures;
     private final Executor callbacks;
     private final Promise<Void> stopRequested = Promise.promise();
     private final Promise<Ending> ended = Promise.promise();
@@ -50,6 +54,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
         this.command = command;
         this.term = first;
         this.output = new OutputLines(output);
+        failures = output instanceof HandlerOutput receiver ? receiver::failed : failure -> {};
         this.clock = clock;
     }
 
@@ -146,11 +151,12 @@ final class HandlerRun implements HandlerProcess, JobContext {
         boolean byItself = holdsLease() && !stopping.get();
         try {
             if (result.failed()) {
+                failures.accept(result.cause());
                 log(stackTrace(result.cause()));
             }
         } finally {
             if (over.getAndSet(true)) {
-                LOG.atWarn()
+                LogLine.at(LOG, Level.WARN)
                         .addKeyValue("indexer", job())
                         .addKeyValue("run", runId())
                         .log("the handler of an abandoned run has completed; this node can run the job again");

@@ -10,7 +10,9 @@ import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,19 +31,25 @@ public final class LogPublisher implements EventPublisher {
 
     private final Logger log;
     private final EventJson json;
+    private final Function<String, Optional<Throwable>> failures;
 
-    public LogPublisher(EventJson json) {
-        this(json, LoggerFactory.getLogger(LogPublisher.class));
+    /** @param failures takes the masked exception of a Java job, by its run's id */
+    public LogPublisher(EventJson json, Function<String, Optional<Throwable>> failures) {
+        this(json, failures, LoggerFactory.getLogger(LogPublisher.class));
     }
 
-    LogPublisher(EventJson json, Logger log) {
+    LogPublisher(EventJson json, Function<String, Optional<Throwable>> failures, Logger log) {
         this.json = json;
+        this.failures = failures;
         this.log = log;
     }
 
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
         Level level = level(event);
+        Optional<Throwable> failure = event instanceof Released end
+                ? failures.apply(end.run().runId())
+                : Optional.empty();
         if (!log.isEnabledForLevel(level)) {
             return;
         }
@@ -55,7 +63,8 @@ public final class LogPublisher implements EventPublisher {
                 line = line.addKeyValue(name(field), PrintableText.escaped(text(field.getValue())));
             }
         }
-        line.log(event.name());
+        line.setCause(failure.orElse(null))
+                .log(LogLine.mustStandAlone() ? EventSentence.of(event, failure) : event.name());
     }
 
     private static String text(Object value) {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Gives one {@link JobWorker} its context, a worker, and its messages: triggers, events of other nodes, questions. Everything happens
@@ -161,7 +163,7 @@ public final class IndexerVerticle extends VerticleBase {
         if (!runEnded.isComplete()) {
             Duration limit = stopWait.get();
             if (!limit.isZero()) {
-                LOG.atInfo()
+                LogLine.at(LOG, Level.INFO)
                         .addKeyValue("indexer", settings.id())
                         .addKeyValue("limitMs", limit.toMillis())
                         .log("waiting for the run to finish");

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventReader;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.RunKind;
@@ -48,6 +49,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs one job on this node. The methods follow the path from trigger to release:
@@ -199,7 +201,7 @@ public final class JobWorker {
 
     /** The one failure path. The worker races again, and skips the triggers that stay undecided, as in a store outage. */
     private void onError(Throwable cause) {
-        LOG.atError()
+        LogLine.at(LOG, Level.ERROR)
                 .addKeyValue("indexer", id)
                 .setCause(cause)
                 .log("internal error in the job's worker; please report it");
@@ -301,7 +303,7 @@ public final class JobWorker {
         if (AbandonedRun.isUnknown(answer.ledger(), answer.ledger().fence())) {
             cause = "its result is unknown, because a lock store is unreachable; check what it completed";
         }
-        LOG.atError()
+        LogLine.at(LOG, Level.ERROR)
                 .addKeyValue("indexer", id)
                 .addKeyValue("attempts", last.attempt())
                 .log("the run will not be repeated: {}, then trigger the job again", cause);
@@ -529,7 +531,7 @@ public final class JobWorker {
         if (retirement != null && !racing() && run == null && triggers.isEmpty()) {
             slots.leave(id);
             if (retirement.tryComplete() && memory.ledger().hasPendingRun()) {
-                LOG.atWarn()
+                LogLine.at(LOG, Level.WARN)
                         .addKeyValue("indexer", id)
                         .log("the removed job has a pending run; it starts only on a node that has the job");
             }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
@@ -26,6 +27,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -139,7 +141,9 @@ final class LeasedWork implements Lease.Listener {
             return Future.failedFuture(notStarted);
         } catch (RuntimeException | Error unexpected) {
             // Out of threads or memory, for example. A process may exist, and nothing would report its exit.
-            describe(LOG.atError()).setCause(unexpected).log("unexpected error while starting the command");
+            describe(LogLine.at(LOG, Level.ERROR))
+                    .setCause(unexpected)
+                    .log("unexpected error while starting the command");
             return Future.failedFuture(new UnprovenEndException("cannot start the command: " + unexpected));
         }
     }
@@ -183,7 +187,7 @@ final class LeasedWork implements Lease.Listener {
                     .compose(now -> host.onContext(connections.recordBeforeInterrupt(target, patience)))
                     .andThen(recorded -> action.accept(target))
                     .onFailure(cause -> {
-                        describe(LOG.atError())
+                        describe(LogLine.at(LOG, Level.ERROR))
                                 .setCause(cause)
                                 .log("cannot stop the command; its guard will when the lease ends");
                         lease.stop();
@@ -223,7 +227,7 @@ final class LeasedWork implements Lease.Listener {
      */
     Future<Void> abort(Throwable cause, Supplier<Future<?>> recordFailure) {
         if (!(cause instanceof CommandStartException || cause instanceof UnprovenEndException)) {
-            describe(LOG.atError()).setCause(cause).log("internal error in the run; please report it");
+            describe(LogLine.at(LOG, Level.ERROR)).setCause(cause).log("internal error in the run; please report it");
         }
         if (mayBeRunning) {
             lease.letExpire(); // The guard stops the process before then.
@@ -234,7 +238,7 @@ final class LeasedWork implements Lease.Listener {
         return Future.succeededFuture()
                 .<Void>compose(now -> recordFailure.get().mapEmpty())
                 .recover(again -> {
-                    describe(LOG.atError()).setCause(again).log("cannot report the run's failure");
+                    describe(LogLine.at(LOG, Level.ERROR)).setCause(again).log("cannot report the run's failure");
                     if (!released) {
                         lease.letExpire();
                     }

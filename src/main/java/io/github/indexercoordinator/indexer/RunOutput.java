@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.ErrorLine;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.ShortOutput;
@@ -17,7 +18,7 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** Masks the secrets in a run's output, and passes it to the history and the log. Lines arrive on the reader's thread. */
-final class RunOutput implements OutputLines.Receiver {
+final class RunOutput implements OutputLines.Receiver, HandlerOutput {
     private static final Logger LOG = LoggerFactory.getLogger("indexer.output");
 
     private final RunStart run;
@@ -25,8 +26,12 @@ final class RunOutput implements OutputLines.Receiver {
     private final Consumer<String> unmasked;
     private final Consumer<String> history;
     private final OutputTail tail;
+    /** False if no output may leave this node in events, messages or the ledger. */
+    private final boolean sharesOutput;
+
     private volatile Redactor redactor;
     private volatile String lastLine = "";
+    private volatile boolean inStackTrace;
 
     /** @param unmasked receives each line as it was printed */
     RunOutput(RunStart run, RunResources resources, Consumer<String> unmasked) {
@@ -36,6 +41,7 @@ final class RunOutput implements OutputLines.Receiver {
         redactor = resources.redactor();
         history = outputs.begin(run.id());
         tail = new OutputTail(resources.outputTail());
+        sharesOutput = resources.outputTail() > 0;
     }
 
     @Override
@@ -46,9 +52,15 @@ final class RunOutput implements OutputLines.Receiver {
             lastLine = masked;
         }
         unmasked.accept(line);
-        if (outputs.logged()) {
+        if (outputs.logged() && !inStackTrace) {
             log(Level.INFO).log(masked);
         }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        inStackTrace = true;
+        outputs.setFailure(run.id(), MaskedException.copyOf(failure, this::masked));
     }
 
     @Override
@@ -108,18 +120,20 @@ final class RunOutput implements OutputLines.Receiver {
 
     /** The line that best explains a failure; may be empty. */
     String errorLine() {
-        return ErrorLine.of(outputs.of(run.id()).orElse(""));
+        return sharesOutput ? ErrorLine.of(outputs.of(run.id()).orElse("")) : "";
     }
 
     /** The error or the last line that the command has printed; empty if it has printed only blank lines. */
     Optional<String> notableLine() {
         return lastLine.isEmpty()
                 ? Optional.empty()
-                : Optional.of(errorLine()).filter(line -> !line.isEmpty()).or(() -> Optional.of(lastLine));
+                : Optional.of(errorLine())
+                        .filter(line -> !line.isEmpty())
+                        .or(() -> Optional.of(sharesOutput ? lastLine : ""));
     }
 
     /** A log entry that appears with the run's output. */
     LoggingEventBuilder log(Level level) {
-        return LOG.atLevel(level).addKeyValue("indexer", run.indexer()).addKeyValue("run", run.id());
+        return LogLine.at(LOG, level).addKeyValue("indexer", run.indexer()).addKeyValue("run", run.id());
     }
 }

@@ -68,6 +68,7 @@ public final class RunOutputs {
 
     private final class Output {
         private final OutputTail tail = new OutputTail(Limits.OUTPUT_BYTES);
+        private Optional<Throwable> failure = Optional.empty();
         private volatile Duration last = clock.now();
         private final Set<String> omissions = new LinkedHashSet<>();
         private boolean open = true;
@@ -148,6 +149,19 @@ public final class RunOutputs {
             ended.remove(oldest);
             frequent.remove(oldest);
         }
+    }
+
+    /** Keeps the masked exception of a Java job for the log entry about the end of its run. */
+    synchronized void setFailure(String runId, Throwable failure) {
+        Optional.ofNullable(outputs.get(runId)).ifPresent(output -> output.failure = Optional.of(failure));
+    }
+
+    /** That exception, at most once. */
+    public synchronized Optional<Throwable> takeFailure(String runId) {
+        Optional<Output> output = Optional.ofNullable(outputs.get(runId));
+        Optional<Throwable> failure = output.flatMap(kept -> kept.failure);
+        output.ifPresent(kept -> kept.failure = Optional.empty());
+        return failure;
     }
 
     /** The output of a run, while it works or after; empty when it is not one of those kept. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -100,7 +102,7 @@ final class StatementWait {
     private void identified(Optional<Set<Session>> found) {
         if (found.isEmpty() && connections.wereCutOff()) {
             unidentifiable = true;
-            describe(LOG.atWarn())
+            describe(LogLine.at(LOG, Level.WARN))
                     .log("the stopped run keeps its lock until it expires: " + DatabaseSessions.UNIDENTIFIABLE);
         } else {
             found.ifPresent(sessions::addAll);
@@ -131,7 +133,7 @@ final class StatementWait {
         long session = inMaintenance.get().id();
         if (!maintenanceLogged) {
             maintenanceLogged = true;
-            describe(LOG.atWarn())
+            describe(LogLine.at(LOG, Level.WARN))
                     .addKeyValue("session", session)
                     .log("waiting for the stopped run's table maintenance, because killing it could damage the table;"
                             + " release --force --now ends the wait");
@@ -177,7 +179,7 @@ final class StatementWait {
                 }
                 return;
             }
-            describe(LOG.atError())
+            describe(LogLine.at(LOG, Level.ERROR))
                     .log("the command's statements may still be running in the database; its lock "
                             + (expired ? "has expired" : "was freed"));
         }

@@ -91,7 +91,7 @@ final class EventRouter implements EventPublisher {
     private List<EventPublisher> destinations(EventJson json, RedisConnections redis) {
         List<EventPublisher> all = new ArrayList<>();
         all.add((event, publishedByStore) -> subscribers.ledgers().onEvent(event));
-        all.add(new LogPublisher(json));
+        all.add(new LogPublisher(json, history.outputs()::takeFailure));
         all.add((event, publishedByStore) -> vertx.eventBus().publish("indexer.events", json.write(event)));
         all.add(history.recent());
         history.recorder().ifPresent(all::add);

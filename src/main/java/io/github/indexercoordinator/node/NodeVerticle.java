@@ -151,7 +151,8 @@ public final class NodeVerticle extends VerticleBase {
      */
     @Override
     public Future<?> start() {
-        Optional<IllegalStateException> unsupported = VertxRequirements.unmetFor(configuration.current());
+        Optional<IllegalStateException> unsupported = VertxRequirements.unmetFor(configuration.current())
+                .or(() -> VertxRequirements.unmetForHttp(configuration.current(), exposure.http()));
         if (unsupported.isPresent()) {
             return Future.failedFuture(unsupported.get());
         }

@@ -3,8 +3,8 @@ package io.github.indexercoordinator.trigger;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.trigger.SlotWatch.Sight;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,17 +12,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Sends a trigger for each schedule slot that has come. Every node does so with the id that {@code trigger --slot}
- * gives, so a slot has one run, on whichever node is up. Not thread-safe.
+ * Sends a trigger for each schedule slot that has come. Every node does so with the same id, so a slot has one run,
+ * on whichever node is up. For a whole minute, it is the id that {@code trigger --slot} gives. Not thread-safe.
  */
 public final class SchedulePoller {
     /** The source of a scheduled run. */
     public static final String SOURCE = "schedule";
 
     private static final Logger LOG = LoggerFactory.getLogger(SchedulePoller.class);
-    private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
 
     private final LiveConfiguration live;
     private final Consumer<Trigger> triggers;
@@ -60,11 +60,12 @@ public final class SchedulePoller {
 
     private void act(String indexer, Sight sight) {
         if (sight instanceof Sight.Come come) {
-            triggers.accept(new Trigger(indexer, Optional.of(SLOT.id(come.slot())), SOURCE).asBroadcast());
+            triggers.accept(
+                    new Trigger(indexer, Optional.of(TriggerSlot.ofScheduled(come.slot())), SOURCE).asBroadcast());
         } else if (sight instanceof Sight.Missed missed) {
-            LOG.atWarn()
+            LogLine.at(LOG, Level.WARN)
                     .addKeyValue("indexer", indexer)
-                    .addKeyValue("slot", SLOT.id(missed.first()))
+                    .addKeyValue("slot", TriggerSlot.ofScheduled(missed.first()))
                     .log("this node missed a scheduled time because it was suspended or its clock jumped");
         }
     }

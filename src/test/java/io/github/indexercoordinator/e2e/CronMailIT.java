@@ -41,6 +41,19 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
+    void outputStaysOutOfMessagesIfTheEventsCarryNone() throws Exception {
+        fleet.configure("events: { outputTail: 0 }");
+        fleet.define("noisy", "command: 'echo private', warnOnOutput: true");
+        fleet.define("broken", "command: 'echo private; false'");
+        fleet.start(Setup.REDIS, 1);
+
+        fleet.command("trigger --wait noisy broken").awaitExit(1);
+
+        fleet.awaitNotifications(2, "opened");
+        assertThat(fleet.payloads().toString()).doesNotContain("private");
+    }
+
+    @Test
     void jobSetsItsOwnThreshold() throws Exception {
         fleet.define("flaky", "command: 'false', failures: 2");
         fleet.define("strict", "command: 'false'");

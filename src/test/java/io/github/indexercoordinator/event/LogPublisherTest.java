@@ -22,7 +22,7 @@ class LogPublisherTest {
     private final LoggerContext context = new LoggerContext();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Logger logger = context.getLogger("events");
-    private final LogPublisher publisher = new LogPublisher(new EventJson("web1"), logger);
+    private final LogPublisher publisher = new LogPublisher(new EventJson("web1"), runId -> Optional.empty(), logger);
 
     @BeforeEach
     void collectLines() {
@@ -34,7 +34,7 @@ class LogPublisherTest {
     void aLostRaceIsOneLineThatSaysWhoHoldsAndForHowLong() {
         ILoggingEvent line = log(SampleEvents.skipped());
 
-        assertEquals("skipped", line.getFormattedMessage());
+        assertEquals("price skipped: held by web2 (trigger t-1)", line.getFormattedMessage());
         assertEquals(Level.INFO, line.getLevel());
         assertEquals(
                 Map.of(
@@ -67,7 +67,8 @@ class LogPublisherTest {
     void noLineShowsAWholeOwnerToken(CoordinatorEvent event) {
         logger.setLevel(Level.DEBUG);
 
-        String shown = fields(log(event)).toString();
+        ILoggingEvent line = log(event);
+        String shown = line.getFormattedMessage() + fields(line);
 
         assertFalse(shown.contains(SampleEvents.TOKEN), shown);
         assertFalse(shown.contains("web2:7:fedcba9876543210"), shown);

@@ -85,6 +85,7 @@ final class ReleaseScriptTest {
         project.write("pom.xml", pom.replaceFirst("<version>.*</version>", "<version>" + version + "</version>"));
         project.write("CHANGELOG.md", CHANGELOG.replace("VERSION", version));
         project.write("docs/examples/embedding/pom.xml", "<version>" + version + "</version>");
+        project.write("docs/examples/spring-boot/pom.xml", "<version>" + version + "</version>");
         project.write("docs/reference/embedding.md", "<version>" + version + "</version>");
     }
 

@@ -42,6 +42,11 @@ public final class LogCapture implements AutoCloseable {
                 .toList();
     }
 
+    /** All entries, in order. */
+    public List<ILoggingEvent> events() {
+        return List.copyOf(events);
+    }
+
     @Override
     public void close() {
         logger.detachAppender(appender);

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.indexer.RunStart;
@@ -21,6 +22,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -136,7 +138,7 @@ final class ReindexPlan implements RunPlan {
         }
         Set<String> left = new TreeSet<>(indexers.keySet());
         left.addAll(views.keySet());
-        told(LOG.atWarn())
+        told(LogLine.at(LOG, Level.WARN))
                 .addKeyValue("left", left)
                 .log("resetting indexers that an interrupted run left marked as working");
         return states.unmark(indexers, views)
@@ -144,7 +146,7 @@ final class ReindexPlan implements RunPlan {
                     repaired = List.copyOf(left);
                     command = command.and(indexers.keySet());
                 })
-                .onFailure(cause -> told(LOG.atError())
+                .onFailure(cause -> told(LogLine.at(LOG, Level.ERROR))
                         .log(
                                 "cannot reset the indexers: {}; grant UPDATE on indexer_state and mview_state,"
                                         + " or run bin/magento indexer:reset",
@@ -192,7 +194,7 @@ final class ReindexPlan implements RunPlan {
             return (command.cronOfIndexers() ? states.cronSince(begun) : Future.succeededFuture(CronJobs.UNKNOWN))
                     .map(jobs -> {
                         if (jobs.failed()) {
-                            told(LOG.atError()).log("a Magento cron job failed: {}", jobs.error());
+                            told(LogLine.at(LOG, Level.ERROR)).log("a Magento cron job failed: {}", jobs.error());
                         }
                         return next(Verdict.ofCron(exitCode, signs.all(), jobs), exitCode);
                     });
@@ -235,7 +237,7 @@ final class ReindexPlan implements RunPlan {
     private Next next(Verdict verdict, int exitCode) {
         backoff = backoff.plus(verdict);
         Optional<Duration> again = backoff.next(verdict, random.nextDouble());
-        again.ifPresent(delay -> told(LOG.atInfo())
+        again.ifPresent(delay -> told(LogLine.at(LOG, Level.INFO))
                 .addKeyValue("detail", verdict.detail().orElse(""))
                 .log("retrying in {} ms under the same lock", delay.toMillis()));
         return again.map(this::reindex).orElseGet(() -> done(verdict, exitCode));
@@ -243,7 +245,7 @@ final class ReindexPlan implements RunPlan {
 
     private Next done(Verdict verdict, int exitCode) {
         advice(verdict)
-                .ifPresent(advice -> told(LOG.atError())
+                .ifPresent(advice -> told(LogLine.at(LOG, Level.ERROR))
                         .addKeyValue("detail", verdict.detail().orElse(""))
                         .log(advice));
         return new Next.Done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), repaired));

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunResult;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Brings the views of all indexers up to date, beside whatever is reindexed in full: Magento suspends the views of that itself. Its command
@@ -75,7 +77,7 @@ final class ViewsPlan implements RunPlan {
         }
         return states.unmark(Map.of(), left)
                 .onSuccess(done -> repaired.addAll(left.keySet()))
-                .onFailure(cause -> LOG.atError()
+                .onFailure(cause -> LogLine.at(LOG, Level.ERROR)
                         .addKeyValue("indexer", run.indexer())
                         .addKeyValue("run", run.id())
                         .addKeyValue("left", left.keySet())

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.watch;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.status.ViewBacklog;
 import io.github.indexercoordinator.monitor.status.ViewBacklog.Fault;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reads the backlogs once a minute and after each slice, and logs when a fault of a view begins and ends. Used from one
@@ -125,12 +127,12 @@ public final class BacklogWatch {
             int now = backlog.faults().contains(fault) ? before + 1 : 0;
             seen.put(indexer + fault, now);
             if (now == fault.looks()) {
-                LOG.atWarn()
+                LogLine.at(LOG, Level.WARN)
                         .addKeyValue("indexer", indexer)
                         .addKeyValue("fault", fault.label())
                         .log(fault.advice(indexer));
             } else if (now == 0 && before >= fault.looks()) {
-                LOG.atInfo()
+                LogLine.at(LOG, Level.INFO)
                         .addKeyValue("indexer", indexer)
                         .addKeyValue("fault", fault.label())
                         .log("the view has recovered");

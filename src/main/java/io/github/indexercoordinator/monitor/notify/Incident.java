@@ -158,6 +158,25 @@ final class Incident {
         }
     }
 
+    /** Whether the target knows of the problem, and it still exists. */
+    boolean isAnnounced() {
+        return phase == Phase.OPEN && ending.isEmpty();
+    }
+
+    /** Sends no "resolved" for a problem that a different one has replaced, unless an operator has cancelled it. */
+    void withholdIfReplaced(boolean successorAnnounced, Instant now) {
+        if (phase == Phase.OPEN
+                && ending.filter(end -> end.resolution() == Resolution.REPLACED
+                                && end.cancelledBy().isEmpty())
+                        .isPresent()) {
+            ending = Optional.empty();
+            muted = true;
+            if (successorAnnounced) {
+                enter(Phase.CLOSED, now);
+            }
+        }
+    }
+
     /** The message to send at this time, if any. */
     Optional<Notification.Status> due(Instant now, Duration remind) {
         if (phase == Phase.CLOSED || now.isBefore(notBefore)) {

@@ -12,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Compares successive health reports and yields the messages that one target should receive. Not thread-safe. */
 final class Incidents {
@@ -89,16 +91,16 @@ final class Incidents {
                 .toList();
     }
 
-    /** Closes the replaced problems without a message, because people would take "resolved" for a recovery. */
-    void closeReplaced(Instant now, Duration remind) {
-        due(Notification.Status.RESOLVED, now, remind).stream()
-                .filter(item -> item.ending()
-                        .filter(end -> end.resolution() == Resolution.REPLACED
-                                && end.cancelledBy().isEmpty())
-                        .isPresent())
-                .map(Notification.Item::problem)
-                .forEach(problem -> find(problem)
-                        .ifPresent(incident -> incident.delivered(Notification.Status.RESOLVED, problem, now)));
+    /**
+     * People would take "resolved" for a recovery. A replaced problem is therefore closed without a message once they
+     * know of its successor. Until then it stays open, so that they hear of the recovery if they never do.
+     */
+    void withholdReplaced(Instant now) {
+        Set<String> announced = byKey.values().stream()
+                .filter(Incident::isAnnounced)
+                .map(incident -> incident.problem().subject())
+                .collect(Collectors.toSet());
+        byKey.forEach((key, incident) -> incident.withholdIfReplaced(announced.contains(key.subject()), now));
     }
 
     void delivered(Notification message, Instant now) {

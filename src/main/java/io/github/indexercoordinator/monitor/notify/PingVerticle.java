@@ -7,6 +7,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventPublisher;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.indexer.RunPings;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Calls a job's {@code ping} URL when this node starts a run, and again when the run has its final outcome. */
 public final class PingVerticle extends VerticleBase implements EventPublisher, RunPings {
@@ -136,7 +138,7 @@ public final class PingVerticle extends VerticleBase implements EventPublisher, 
                     return vertx.timer(wait.toMillis()).compose(due -> send(url, attempt + 1));
                 }
                 String error = Channel.explain(result.cause());
-                LOG.atWarn()
+                LogLine.at(LOG, Level.WARN)
                         .addKeyValue("indexer", job)
                         .addKeyValue("target", Redactor.webhook(url))
                         .addKeyValue("error", error)

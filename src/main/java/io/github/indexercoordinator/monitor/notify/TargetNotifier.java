@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.Silences;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** Keeps one target informed. Each target has its own instance, so a slow target delays no other. Not thread-safe. */
@@ -90,6 +92,9 @@ final class TargetNotifier {
         outage.observe(report, wanted.and(problem -> report.quorumLost() && problem.is(ProblemKind.STORE_DOWN)), now);
         if (sender && !report.quorumLost()) {
             store.incidents().observe(report, wanted, now);
+            if (channel.readByPeople()) {
+                store.incidents().withholdReplaced(now);
+            }
         }
         channel.mail().ifPresent(this::retryIfDue);
         if (cycle.isComplete()) {
@@ -195,9 +200,6 @@ final class TargetNotifier {
     }
 
     private Future<Void> sendNext(Incidents incidents, Duration remind) {
-        if (channel.readByPeople()) {
-            incidents.closeReplaced(clock.instant(), remind);
-        }
         Optional<Notification> due = next(incidents, remind);
         if (due.isEmpty()) {
             return Future.succeededFuture();
@@ -227,7 +229,7 @@ final class TargetNotifier {
             Optional<String> error = result.succeeded()
                     ? result.result()
                     : Optional.of(String.valueOf(result.cause().getMessage()));
-            LoggingEventBuilder line = (error.isEmpty() ? LOG.atInfo() : LOG.atWarn())
+            LoggingEventBuilder line = (error.isEmpty() ? LogLine.at(LOG, Level.INFO) : LogLine.at(LOG, Level.WARN))
                     .addKeyValue("target", channel.name())
                     .addKeyValue("title", message.title());
             error.map(text -> line.addKeyValue("error", text))

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The locks of one socket client, as an {@link Exec} whose work is the client itself. No guard can stop the client, so
@@ -147,7 +149,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
 
     @Override
     public void leaseLost(Lease.Loss how) {
-        LOG.atWarn()
+        LogLine.at(LOG, Level.WARN)
                 .addKeyValue("indexer", names.get(0))
                 .addKeyValue("cause", how)
                 .log("a socket client has lost its lock");

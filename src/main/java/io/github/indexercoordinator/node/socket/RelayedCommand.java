@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventPublisher;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The node's side of an {@code exec} through the local socket. The client starts the guard and the command, and relays
@@ -142,7 +144,7 @@ final class RelayedCommand implements Exec.Workload {
     @Override
     public void exited(GuardedProcess.Ending ending) {
         if (ending.killedChildren()) {
-            LOG.atWarn().addKeyValue("indexer", target.primary()).log(ending.killedChildrenWarning());
+            LogLine.at(LOG, Level.WARN).addKeyValue("indexer", target.primary()).log(ending.killedChildrenWarning());
             toClient.accept("note " + messages.about(ending.killedChildrenWarning()));
         }
     }

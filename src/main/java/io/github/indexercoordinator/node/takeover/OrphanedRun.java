@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.takeover;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.ProcessTable;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -226,6 +228,6 @@ final class OrphanedRun {
     }
 
     private LoggingEventBuilder log() {
-        return LOG.atInfo().addKeyValue("indexer", run.job()).addKeyValue("run", runId());
+        return LogLine.at(LOG, Level.INFO).addKeyValue("indexer", run.job()).addKeyValue("run", runId());
     }
 }

@@ -77,6 +77,21 @@ final class TargetNotifierTest {
     }
 
     @Test
+    void peopleHearOfTheRecoveryIfTheyNeverHeardOfTheSuccessor() {
+        nodes.clear();
+        nodes.add(node("web1", /* readByPeople= */ true));
+        wanted = problem -> problem.is(ProblemKind.HUNG);
+        resolution = Resolution.REPLACED;
+        pass(10, Problem.warning(ProblemKind.HUNG, "feed", "feed hangs.", ""));
+        pass(60, failing("feed", 1));
+        assertThat(messages()).containsExactly("opened feed");
+
+        resolution = Resolution.RECOVERED;
+        pass(60);
+        assertThat(messages()).containsExactly("opened feed", "resolved feed");
+    }
+
+    @Test
     void reconnectIsNotSentButABriefFailureIs() {
         pass(10);
         pass(1, Problem.warning(ProblemKind.STORE_DOWN, "mysql", "MySQL is down.", "Start it."), failing("feed", 1));

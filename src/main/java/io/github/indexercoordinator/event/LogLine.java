@@ -1,0 +1,57 @@
+package io.github.indexercoordinator.event;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.event.DefaultLoggingEvent;
+import org.slf4j.event.KeyValuePair;
+import org.slf4j.event.Level;
+import org.slf4j.event.LoggingEvent;
+import org.slf4j.spi.DefaultLoggingEventBuilder;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Builds a log entry with key-value pairs. An application's layout may omit those, so in an embedded node the message
+ * starts with the job and ends with the other pairs. The standalone program prints the pairs as fields.
+ */
+public final class LogLine extends DefaultLoggingEventBuilder {
+    private static final String JOB = "indexer";
+
+    /** A property of the process, like the logging backend itself. */
+    private static volatile boolean standalone;
+
+    private LogLine(Logger logger, Level level) {
+        super(logger, level);
+    }
+
+    /** Keeps all messages of this process as they are, because people parse them. */
+    public static void useInStandaloneProgram() {
+        standalone = true;
+    }
+
+    /** Whether each message must be clear without its key-value pairs. */
+    public static boolean mustStandAlone() {
+        return !standalone;
+    }
+
+    public static LoggingEventBuilder at(Logger logger, Level level) {
+        return mustStandAlone() && logger.isEnabledForLevel(level) ? new LogLine(logger, level) : logger.atLevel(level);
+    }
+
+    @Override
+    protected void log(LoggingEvent event) {
+        List<KeyValuePair> pairs = Objects.requireNonNullElse(event.getKeyValuePairs(), List.of());
+        String job = pairs.stream()
+                .filter(pair -> pair.key.equals(JOB))
+                .map(pair -> pair.value + ": ")
+                .collect(Collectors.joining());
+        String details = pairs.stream()
+                .filter(pair -> !pair.key.equals(JOB))
+                .map(pair -> pair.key + " " + pair.value)
+                .collect(Collectors.joining(", "));
+        ((DefaultLoggingEvent) event)
+                .setMessage(job + event.getMessage() + (details.isEmpty() ? "" : " (" + details + ")"));
+        super.log(event);
+    }
+}

@@ -1,0 +1,197 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.host.Version;
+import io.github.indexercoordinator.testing.NotificationSink;
+import io.github.indexercoordinator.testing.Ports;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Builds {@code docs/examples/spring-boot} outside the checkout, and runs it. */
+@Tag("slow")
+final class SpringBootIT {
+    private static final String BOOT_3 = "3.5.16";
+    private static final String BOOT_4 = "4.2.1";
+    private static final String ITS_OWN_NETTY = "";
+    private static final Pattern STARTED = Pattern.compile("report started \\(run \\w+, trigger (\\S+)\\)");
+
+    private final List<Process> started = new ArrayList<>();
+
+    @AutoClose
+    private final TestStores stores = new TestStores();
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void installArtifact() throws Exception {
+        String thin = "target/indexer-coordinator-" + Version.current() + ".jar";
+        Programs.run(new ProcessBuilder(
+                "./mvnw", "-B", "-q", "install:install-file", "-Dfile=" + thin, "-DpomFile=pom.xml"));
+    }
+
+    @AfterEach
+    void killApplications() {
+        started.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BOOT_3, BOOT_4})
+    void twoProcessesRunEachSlotOnceAndSigtermLetsARunFinish(String boot) throws Exception {
+        build(boot, boot.equals(BOOT_3) ? "4.2.22.Final" : ITS_OWN_NETTY);
+        Map<String, Process> nodes = Map.of("app1", start("app1", Map.of()), "app2", start("app2", Map.of()));
+        for (String node : nodes.keySet()) {
+            awaitOutput(node, "Started Application");
+        }
+        int earlier = slots().size();
+        pollSlowly("two slots have run with both nodes", () -> slots().size() >= earlier + 2);
+
+        List<String> busy = new ArrayList<>();
+        eventually("a run is in progress", () -> {
+            for (String node : nodes.keySet()) {
+                if (output(node).stripTrailing().endsWith("writing the report")) {
+                    nodes.get(node).destroy();
+                    return busy.add(node);
+                }
+            }
+            return false;
+        });
+
+        awaitOutput(busy.get(0), "closing the reports");
+        String log = output(busy.get(0));
+        assertThat(log.substring(log.lastIndexOf("writing the report")))
+                .containsSubsequence("the report is written", "report succeeded after", "closing the reports");
+        assertThat(slots()).doesNotHaveDuplicates().allMatch(slot -> slot.getEpochSecond() % 10 == 0);
+        assertThat(output("app1") + output("app2")).contains("report skipped").doesNotContain("ERROR");
+    }
+
+    @Test
+    void nettyOfBoot3IsNamed() throws Exception {
+        build(BOOT_3, ITS_OWN_NETTY);
+
+        assertThat(failedStart("app", Map.of()))
+                .contains("a node needs Netty 4.2.0 or newer, but found 4.1.", "netty.version")
+                .doesNotContain("NoClassDefFoundError");
+    }
+
+    @Test
+    void oldestNettyRunsJobsButNoHttp() throws Exception {
+        build(BOOT_3, "4.2.0.Final");
+
+        assertThat(failedStart("server", Map.of("COORDINATOR_HTTP_PORT", "" + Ports.free())))
+                .contains("the HTTP server needs Netty 4.2.16 or newer, but found 4.2.0.Final");
+        assertThat(failedStart("client", Map.of("COORDINATOR_DEFAULTS_PING", "http://127.0.0.1:" + Ports.free())))
+                .contains("target needs Netty 4.2.16");
+        stores.mysql().tell("DO 0");
+        start("plain", Map.of("COORDINATOR_MYSQL_URI", stores.mysqlUri(), "COORDINATOR_MYSQL_COMMAND_TIMEOUT", "5s"));
+        awaitOutput("plain", "report succeeded");
+        assertThat(output("plain")).contains("connected to MySQL").doesNotContain("ERROR", "NoSuch");
+    }
+
+    @Test
+    void oldestNettyForHttpServesAndSendsRequests() throws Exception {
+        build(BOOT_3, "4.2.16.Final");
+        int port = Ports.free();
+        try (NotificationSink monitor = new NotificationSink()) {
+            start("app", Map.of("COORDINATOR_HTTP_PORT", "" + port, "COORDINATOR_DEFAULTS_PING", monitor.url("/ping")));
+            awaitOutput("app", "report succeeded");
+
+            eventually("the ping arrives", () -> !monitor.requests("/ping").isEmpty());
+        }
+        try (var status =
+                URI.create("http://127.0.0.1:" + port + "/api/status").toURL().openStream()) {
+            assertThat(status).asString(UTF_8).contains("report");
+        }
+    }
+
+    private void build(String boot, String netty) throws Exception {
+        Programs.run(new ProcessBuilder("cp", "-R", "docs/examples/spring-boot/.", folder.toString()));
+        Path pom = folder.resolve("pom.xml");
+        String text = Files.readString(pom);
+        assertThat(text).contains(">" + BOOT_3 + "<", ">" + Version.current() + "<");
+        Files.writeString(
+                pom,
+                text.replace(BOOT_3, boot)
+                        .replaceFirst(
+                                "<netty.version>.*",
+                                netty.isEmpty() ? "" : "<netty.version>" + netty + "</netty.version>"));
+        Process maven = launch("maven", new ProcessBuilder("./mvnw", "-B", "-q", "-f", folder.toString(), "package"));
+        // Maven may have to download Spring first.
+        eventually("the example is built", Duration.ofMinutes(10), () -> !maven.isAlive());
+        assertThat(maven.exitValue()).as(output("maven")).isZero();
+    }
+
+    private Process start(String node, Map<String, String> settings) throws Exception {
+        stores.redis().tell("PING");
+        ProcessBuilder application = Programs.java(
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                folder.resolve("target/application.jar").toString());
+        application.environment().putAll(settings);
+        application
+                .environment()
+                .putAll(Map.of(
+                        "REDIS_URL",
+                        stores.redisServer().uri(),
+                        "COORDINATOR_NODE",
+                        node,
+                        "COORDINATOR_REDIS_COMMAND_TIMEOUT",
+                        "5s",
+                        "XDG_STATE_HOME",
+                        folder.resolve(node + "-state").toString()));
+        return launch(node, application);
+    }
+
+    private Process launch(String name, ProcessBuilder program) throws Exception {
+        Process process = program.redirectErrorStream(true)
+                .redirectOutput(folder.resolve(name).toFile())
+                .start();
+        started.add(process);
+        return process;
+    }
+
+    private String failedStart(String node, Map<String, String> settings) throws Exception {
+        Process process = start(node, settings);
+        pollSlowly("the application has exited", () -> !process.isAlive());
+        assertThat(process.exitValue()).isNotZero();
+        return output(node);
+    }
+
+    private void awaitOutput(String node, String text) throws Exception {
+        pollSlowly(
+                node + " prints " + text,
+                () -> output(node).contains(text) || output(node).contains("Application run failed"));
+        assertThat(output(node)).contains(text);
+    }
+
+    private List<Instant> slots() throws Exception {
+        return Stream.of(output("app1"), output("app2"))
+                .flatMap(log -> STARTED.matcher(log).results())
+                .map(found -> Instant.parse(found.group(1).replaceFirst("(T\\d\\d:\\d\\d)Z", "$1:00Z")))
+                .toList();
+    }
+
+    private String output(String name) throws Exception {
+        return Files.readString(folder.resolve(name));
+    }
+}
