@@ -183,6 +183,25 @@ final class DashboardIT {
     }
 
     @Test
+    void pageExplainsAHiddenReasonAPrefixedLineAndASingleRun() throws Exception {
+        node.request("price", "t-1");
+        node.command("price").exit(1);
+        open();
+        page.awaitText(PRICE_PROBLEM, "Enter the token to see the reason.");
+
+        page.run("""
+                Promise.all([import('./schedule.js'), import('./times.js')]).then(([schedule, times]) => {
+                  document.body.dataset.schedule = schedule.scheduleText({ after: [], lock: { startable: false } });
+                  document.body.dataset.labels = new Set(times.axisTimes(null, [0, 86400, 172800])).size;
+                })""");
+        page.await("document.body.dataset.labels === '3'");
+        assertThat(page.value("document.body.dataset.schedule")).isEqualTo("started by cron or exec");
+        page.click(PRICE + " .name");
+        page.await("document.querySelector('#details .chart canvas') !== null");
+        assertEquals(List.of(), page.problems());
+    }
+
+    @Test
     void whatFailsIsStillNamedWhileRedisIsAway() throws Exception {
         open();
         node.request("price", "t-1");
