@@ -103,6 +103,9 @@ final class SecretRules {
         List<String> secrets = new ArrayList<>(inCommand(List.of(value)));
         if (isSecret(name, value)) {
             secrets.add(value);
+            if (value.startsWith("base64:")) {
+                secrets.add(value.substring("base64:".length()));
+            }
         }
         return secrets;
     }

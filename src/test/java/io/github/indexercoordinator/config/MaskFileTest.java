@@ -34,6 +34,7 @@ final class MaskFileTest {
         PRIVATE_KEY="BEGIN⏎hunter2⏎END"                         ¦ hunter2
         API_TOKEN=hunter2⏎API_TOKEN=other                       ¦ hunter2
         A=hunter2⏎DATABASE_URL="mysql://app:${A}@${HOST}/shop"  ¦ hunter2
+        APP_KEY=base64:aHVudGVyMg==                             ¦ aHVudGVyMg==
         API_TOKEN=${UNSET:-hunter2}                             ¦ hunter2
         INDEXER_ID=1⏎PATH=$PATH:/opt⏎NONCE_SALT=hunter2         ¦ hunter2
         """)

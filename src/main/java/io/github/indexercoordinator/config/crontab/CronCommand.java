@@ -64,6 +64,21 @@ final class CronCommand {
         return line;
     }
 
+    /** The line with the values of the crontab's variables, for recognizing its programs. */
+    String expandedLine() {
+        return expand(line, variables);
+    }
+
+    /** Replaces only the variables whose value cannot change the syntax. */
+    static String expand(String text, Map<String, String> variables) {
+        return VARIABLE.matcher(text).replaceAll(found -> {
+            String name = found.group().equals("~") ? "HOME" : found.group().replaceAll("\\W", "");
+            return Matcher.quoteReplacement(Optional.ofNullable(variables.get(name))
+                    .filter(value -> value.matches("[\\w./:= -]{1,200}"))
+                    .orElse(found.group().replaceAll("[{}]", "")));
+        });
+    }
+
     String directory() {
         return directory;
     }

@@ -10,14 +10,16 @@ import java.util.regex.Pattern;
 final class CronComments {
     private static final Pattern MARKS_ENTRY =
             Pattern.compile("(?i)(?:Ansible|Puppet Name|Chef Name|SALT_CRON_IDENTIFIER):\\s*(.*)");
-    private static final Pattern MARKS_BLOCK = Pattern.compile(
-            "(?i)generated (by|tasks|file|from|at|on)|auto-?generated|automatically generated|managed (by|with)"
-                    + "|ansible.managed|do not edit(?! this file - edit the master)|MAGENTO START");
-    private static final Pattern ENDS_BLOCK = Pattern.compile("(?i)^\\W*end\\b|MAGENTO END");
+    private static final Pattern MARKS_BLOCK = Pattern.compile("(?i)^(begin|start)\\b.*\\b(generated|managed)\\b"
+            + "|\\b(file|crontab|block|section|lines)\\b.{0,25}(generated|managed)\\b"
+            + "|^(auto(matically)?.?)?(generated|managed)\\b|ansible.managed"
+            + "|do not edit(?! this file - edit the master)|MAGENTO START");
+    private static final Pattern ENDS_BLOCK = Pattern.compile("(?i)^end\\b.*\\b(generated|managed)\\b|MAGENTO END");
 
     /** A disabled line or variable, the legend of the columns, or a possible secret. */
-    private static final Pattern NO_DESCRIPTION = Pattern.compile(
-            "^[\\d*@]\\S*\\s.*[*/]|=|\\|\\s|\\* \\*|(?i:\\bdom\\b|day of (the )?(week|month)|pass(word)?\\b|secret|token|\\bkey\\b)");
+    private static final Pattern NO_DESCRIPTION = Pattern.compile("^[\\d*@]\\S*\\s.*[*/]|=|\\|\\s|\\* \\*"
+            + "|(?i:\\bdom\\b|day of (the )?(week|month)|\\b(pass(word|wd)?|pwd?|login|key)\\b|secret|token|credential)"
+            + "|\\p{Alpha}\\d++\\p{Alpha}++\\d");
 
     private static final int MAX_LINES = 2;
     private static final int MAX_LENGTH = 200;

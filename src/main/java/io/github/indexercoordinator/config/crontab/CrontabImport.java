@@ -155,16 +155,11 @@ public final class CrontabImport {
         Map<String, String> shared = new TreeMap<>(jobs.isEmpty() ? Map.of() : jobs.get(0).variables);
         jobs.forEach(job -> shared.entrySet().retainAll(job.variables.entrySet()));
         Stream.concat(HEADER.lines(), assumptions().stream()).forEach(line -> comment("", line));
-        jobs.stream()
-                .filter(job -> job.command.isMailed())
-                .map(job -> MailAdvice.of(
-                        job.entry.variables().getOrDefault("MAILTO", ""),
-                        job.entry.variables().getOrDefault("MAILFROM", "")))
-                .distinct()
-                .forEach(advice -> {
-                    add("");
-                    advice.forEach(line -> comment("", line));
-                });
+        MailAdvice.of(jobs.stream()
+                        .filter(job -> job.command.isMailed())
+                        .map(job -> job.entry)
+                        .toList())
+                .forEach(line -> comment("", line));
         List.of("", "defaults:").forEach(this::add);
         comment("  ", "As under cron. With repeat, another server finishes a job that is safe to rerun after a crash.");
         write("onInterrupt", "fail");

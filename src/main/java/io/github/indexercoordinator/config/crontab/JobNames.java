@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /** Gives each line a readable, unique job name. It uses no argument that looks like a secret. */
 final class JobNames {
     private static final Pattern VAGUE = Pattern.compile("cron|run|index|main");
-    private static final Pattern READABLE = Pattern.compile("[a-z]{2,15}([:_-][a-z]{1,15}){0,3}");
+    private static final Pattern READABLE =
+            Pattern.compile("[A-Za-z][a-z]{1,14}(([:_-][a-z]|[A-Z][a-z])[a-z]{0,14}){0,4}");
     private static final int MAX_LENGTH = 50;
     private static final int DESCRIPTION_WORDS = 4;
 
@@ -48,7 +49,8 @@ final class JobNames {
                                 Stream.of(text.split("\\s+", -1))
                                         .limit(DESCRIPTION_WORDS)
                                         .toList())));
-        return unique(detail.map(word -> plain(base + "_" + word)).orElse(base));
+        return unique(detail.map(word -> plain(base + "_" + word.replaceAll("(?<=[a-z])(?=[A-Z])", "_")))
+                .orElse(base));
     }
 
     private int count(String base, String word) {
@@ -94,7 +96,13 @@ final class JobNames {
     private static List<String> arguments(String line) {
         List<String> words = subject(line).map(Step::words).orElse(List.of());
         List<String> found = new ArrayList<>();
+        int operands = 0;
         for (String argument : new Redactor().command(words)) {
+            // The first plain word usually names a task. A later one may be a password.
+            if (argument.matches("-\\w+")
+                    || (argument.matches("\\w+") && !argument.equals(words.get(0)) && operands++ > 0)) {
+                continue;
+            }
             List<String> parts = Stream.of(argument.replaceFirst("^-+", "")
                             .replaceAll("[?&]\\w+=", "/")
                             .split("[/=?&\\s]", -1))

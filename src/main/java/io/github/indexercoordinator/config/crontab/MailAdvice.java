@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.config.crontab;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Explains what replaces cron's mail. */
@@ -12,22 +11,32 @@ final class MailAdvice {
         >/dev/null, or prefix its line if you need the mail. Add a target with your mail server to the main file:
           notify:
             targets:
-              - mail: { uri: "smtp://localhost", from: "%s", to: [%s] }
         """;
 
     private MailAdvice() {}
 
-    /** The lines of a comment. A target needs a full address, where cron also accepts the name of a local user. */
-    static List<String> of(String mailTo, String mailFrom) {
-        List<String> recipients = Stream.of(mailTo.split("[,\\s]+", -1))
+    /** The lines of a comment, with one target for each {@code MAILTO} of these entries. Empty without any. */
+    static List<String> of(List<Crontab.Entry> mailed) {
+        return mailed.isEmpty()
+                ? List.of()
+                : Stream.concat(
+                                TEXT.lines(),
+                                mailed.stream().map(MailAdvice::target).distinct())
+                        .toList();
+    }
+
+    /** A target needs a full address, where cron also accepts the name of a local user. */
+    private static String target(Crontab.Entry entry) {
+        List<String> recipients = Stream.of(
+                        entry.variables().getOrDefault("MAILTO", "").split("[,\\s]+", -1))
                 .filter(name -> !name.isEmpty())
                 .map(name -> name.contains("@") ? name : name + "@localhost")
                 .toList();
+        String mailFrom = entry.variables().getOrDefault("MAILFROM", "");
         String sender = mailFrom.contains("@")
                 ? mailFrom
                 : recipients.stream().findFirst().orElse("cron@localhost");
-        return TEXT.formatted(sender, recipients.stream().collect(Collectors.joining("\", \"", "\"", "\"")))
-                .lines()
-                .toList();
+        return "      - mail: { uri: \"smtp://localhost\", from: \"%s\", to: [\"%s\"] }"
+                .formatted(sender, String.join("\", \"", recipients));
     }
 }

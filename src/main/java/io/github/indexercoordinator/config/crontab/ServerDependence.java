@@ -9,11 +9,15 @@ import java.util.stream.Stream;
 
 /** Finds the signs that a line's effect depends on the server that runs it: a condition, or a system tool. */
 final class ServerDependence {
-    private static final Pattern TEST =
-            Pattern.compile("test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
-                    + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready|is[-_].*|.*(leader|primary|master).*");
+    private static final Pattern TEST = Pattern.compile(
+            "test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
+                    + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready|(is|if|on|only|should|can|has|check|test)[-_].*|(.*[-_])?(leader|primary)");
     private static final Pattern HOST_NAME =
-            Pattern.compile("(?i:\\bhostname(ctl)?\\b)|\\buname\\s+-(n|-nodename)|\\$\\{?HOST\\b");
+            Pattern.compile("(?i:\\bhostname(ctl)?\\b)|\\buname\\s+-(n|a|-nodename)|\\$HOST\\s+(!?=|in\\b)");
+
+    /** In the name of an application's script or task. */
+    private static final Pattern MAINTENANCE =
+            Pattern.compile("(?i)rotate|watchdog|supervisor|monitor|restart|respawn|keep.?alive|deploy");
 
     /** They say nothing about the work of a line that also has an application. */
     private static final Pattern HARMLESS =
@@ -45,25 +49,40 @@ final class ServerDependence {
         return textOfConditions().matches("(?s).*\\b(date|cal)\\b.*");
     }
 
-    /** Whether it starts a system tool, or has no application at all, as in {@code echo > FILE}. */
+    /** Whether it starts a system tool or a watchdog, or has no application at all, as in {@code echo > FILE}. */
     boolean mayMaintainServer() {
         List<Step> programs = IntStream.range(0, steps.size())
                 .filter(at -> steps.get(at).isMain()
                         && !HARMLESS.matcher(steps.get(at).name()).matches())
-                .filter(at -> !isSystemTool(steps.get(at)) || !isFilter(at))
+                .filter(at -> !isSystemTool(steps.get(at))
+                        || !isFilter(at)
+                        || steps.get(at).name().equals("xargs"))
                 .mapToObj(steps::get)
                 .toList();
-        return programs.isEmpty() || programs.stream().anyMatch(ServerDependence::isSystemTool);
+        return programs.isEmpty()
+                || programs.stream().anyMatch(step -> isSystemTool(step) || isNamedAsMaintenance(step));
     }
 
-    /** The first program that is neither a test nor a preparation for the work. */
+    /** The first program that is neither a test nor a preparation for the work. An application takes precedence. */
     Optional<Step> work() {
-        return IntStream.range(0, steps.size())
+        List<Step> programs = IntStream.range(0, steps.size())
                 .filter(at -> steps.get(at).isMain()
                         && !isPartOfTest(at)
                         && !HARMLESS.matcher(steps.get(at).name()).matches())
                 .mapToObj(steps::get)
-                .findFirst();
+                .toList();
+        return programs.stream()
+                .filter(step ->
+                        !isSystemTool(step) && !CLIENT.matcher(step.name()).matches())
+                .findFirst()
+                .or(() -> programs.stream().findFirst());
+    }
+
+    private static boolean isNamedAsMaintenance(Step step) {
+        return step.words().stream()
+                .limit(CLIENT.matcher(step.name()).matches() ? 0 : 2)
+                .map(JobNames::baseName)
+                .anyMatch(MAINTENANCE.asPredicate());
     }
 
     /** As {@code gzip} in {@code dump | gzip}. */
@@ -71,7 +90,7 @@ final class ServerDependence {
         return at > 0 && steps.get(at - 1).feedsPipe();
     }
 
-    private static boolean isSystemTool(Step step) {
+    static boolean isSystemTool(Step step) {
         if (step.isInterpreted()
                 || step.isFramework()
                 || CLIENT.matcher(step.name()).matches()) {

@@ -23,7 +23,7 @@ record Step(List<String> prefix, List<String> words, String next) {
     private static final Pattern PREFIX =
             Pattern.compile("(?s)[\\w.]+=.*|[-\\d{][^/]*|\\$\\{?NICE[^/]*|KILL|TERM|.*\\.ini"
                     + "|if|elif|while|until|then|else|do|!|run|"
-                    + "(\\S*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|flock|chronic|cronic|run-one)|"
+                    + "(\\S*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|flock|chronic|cronic|run-one|solo)|"
                     + INTERPRETERS);
     private static final Pattern PREPARATION = Pattern.compile(
             "cd|test|\\[+|sleep|export|set|umask|mkdir|echo|printf|source|command|\\.|:|true|false|exit|fi|for|case|esac|done|}");
@@ -106,7 +106,9 @@ record Step(List<String> prefix, List<String> words, String next) {
 
     /** Whether it does work, unlike {@code cd} or {@code test}. */
     boolean isMain() {
-        return !words.isEmpty() && !PREPARATION.matcher(path()).matches();
+        boolean selectsRuntime =
+                String.join(" ", words).matches("(?s)(\\S*/)?(rvm|nvm|conda|pyenv) (use|activate)\\b.*");
+        return !words.isEmpty() && !PREPARATION.matcher(path()).matches() && !selectsRuntime;
     }
 
     boolean isInterpreted() {

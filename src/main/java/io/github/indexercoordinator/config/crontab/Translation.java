@@ -44,7 +44,7 @@ final class Translation {
         this.entry = entry;
         variables = host.variablesOf(entry);
         command = new CronCommand(entry.command(), Map.copyOf(variables));
-        dependence = new ServerDependence(command.line());
+        dependence = new ServerDependence(command.expandedLine());
         variables
                 .keySet()
                 .removeIf(variable ->

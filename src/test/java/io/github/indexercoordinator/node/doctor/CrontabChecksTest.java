@@ -21,6 +21,8 @@ final class CrontabChecksTest {
           report: { command: php artisan report --key=hunter2 }
           feed: { command: [bin/feed, de] }
           ping: { command: "curl -s https://shop.test/cron | tee last" }
+          build: { command: git pull && bin/build }
+          make: { command: make report }
           staged: { command: bin/staged, enabled: false }
           prefixed: { command: [] }
         """;
@@ -35,6 +37,10 @@ final class CrontabChecksTest {
         /bin/bash -l -c 'cd $SHOP; flock -n /tmp/feed ./bin/feed de >> log' ¦ feed
         [ -d /srv ] && ~/shop/bin/feed de                                   ¦ feed
         /usr/bin/curl -s https://shop.test/cron                             ¦ ping
+        cd $SHOP && $PY artisan report --key=hunter2                        ¦ report
+        cd /srv/shop && bin/build                                           ¦ build
+        cd /srv/shop && make report                                         ¦ make
+        cd /srv/other && git pull && make report                            ¦ ´´
         /srv/shop/bin/feed fr                                               ¦ ´´
         cd /srv/other && php artisan report --key=hunter2                   ¦ ´´
         /srv/shop/bin/staged                                                ¦ ´´
@@ -43,7 +49,8 @@ final class CrontabChecksTest {
         """)
     void lineThatRunsAJobsCommandIsFound(String line, String job) throws Exception {
         Path spool = Files.createDirectory(folder.resolve("spool"));
-        Path crontab = Files.writeString(spool.resolve("shop"), "SHOP=/srv/shop\n@daily " + line + "\n");
+        Path crontab =
+                Files.writeString(spool.resolve("shop"), "SHOP=/srv/shop\nPY=/opt/bin/python3\n@daily " + line + "\n");
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1")
                 .load(Files.writeString(folder.resolve("c.yaml"), JOBS));
         CrontabChecks checks = new CrontabChecks(
@@ -57,6 +64,6 @@ final class CrontabChecksTest {
                 .isEqualTo(
                         job.isEmpty()
                                 ? List.of()
-                                : List.of(crontab + ":2 runs the command of " + job + " without its lock"));
+                                : List.of(crontab + ":3 runs the command of " + job + " without its lock"));
     }
 }
