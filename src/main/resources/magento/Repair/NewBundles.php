@@ -40,12 +40,9 @@ final class NewBundles
         $sql = "SELECT entity_id FROM {catalog_product_entity} e LEFT JOIN $stock s USING (sku)
             WHERE entity_id IN (?) AND type_id = 'bundle' AND s.sku IS NULL AND NOT EXISTS ($childInStock)";
         if ($bundles = $finder->select($sql, $products)) {
-            // Queued first, in case the run is killed. The price view passes them on to search, if it is scheduled.
-            $this->dependencies->changed($bundles, [
-                $this->dependencies->isScheduled(ViewDependencies::PRICE)
-                    ? ViewDependencies::PRICE
-                    : ViewDependencies::SEARCH,
-            ]);
+            // Queued first, in case the run is killed.
+            $view = $this->dependencies->firstScheduled(ViewDependencies::PRICE, ViewDependencies::SEARCH);
+            $this->dependencies->changed($bundles, [$view]);
             $this->shop->database->execute("INSERT IGNORE INTO $stock (sku, quantity, is_salable)
                 SELECT sku, 0, 0 FROM {catalog_product_entity} WHERE entity_id IN (" . implode(',', $bundles) . ')');
         }

@@ -46,12 +46,8 @@ final class ViewRepairs
     {
         if ($deleted) {
             (new RemovedLinks($this->shop->database))->suspect();
-            // The attribute view follows that of categories, unless that one is updated on save.
-            $this->dependencies->changed($deleted, [
-                $this->dependencies->isScheduled(ViewDependencies::CATEGORIES)
-                    ? ViewDependencies::CATEGORIES
-                    : ViewDependencies::ATTRIBUTES,
-            ]);
+            $view = $this->dependencies->firstScheduled(ViewDependencies::CATEGORIES, ViewDependencies::ATTRIBUTES);
+            $this->dependencies->changed($deleted, [$view]);
         }
     }
 }

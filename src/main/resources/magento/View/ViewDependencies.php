@@ -134,6 +134,12 @@ final class ViewDependencies
         return isset($this->queues[$view]);
     }
 
+    /** The view that passes changes on to this dependent, or the dependent itself if that view is updated on save. */
+    public function firstScheduled(string $source, string $dependent): string
+    {
+        return $this->isScheduled($source) ? $source : $dependent;
+    }
+
     /** Whether a product was deleted that the price view, which reports deletions, has not processed. */
     public function isDeletionPending(): bool
     {
