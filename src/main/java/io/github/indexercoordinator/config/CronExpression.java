@@ -111,8 +111,8 @@ public final class CronExpression {
         } catch (UnfitException malformed) {
             // Its advice is meant for limits, which can be turned off.
         }
-        throw new UnfitException(
-                "@every needs a duration in whole seconds, from 5s, such as \"@every 10s\" or \"@every 90m\"");
+        throw new UnfitException("@every needs a duration in whole seconds, from 5s to "
+                + Durations.show(Durations.LONGEST) + ", such as \"@every 10s\" or \"@every 90m\"");
     }
 
     private static String[] alternative(String[] fields, int index, int count) {
@@ -143,7 +143,7 @@ public final class CronExpression {
         return "must have five fields (minute, hour, day, month, weekday) such as \"30 2 * * *\", but has "
                 + fields.length + (fields.length > 5 ? "; leave out seconds, year, user and command" : "")
                 + (fields.length == 6 || fields.length == 7
-                        ? ". Quartz numbers weekdays differently, so write their names"
+                        ? ". Quartz numbers weekdays differently, so write their names. For an interval from 5s, use @every"
                         : "");
     }
 

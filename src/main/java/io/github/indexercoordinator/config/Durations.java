@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public final class Durations {
     // At most two decimals, because 1.000 means a thousand in many countries.
     private static final Pattern PART = Pattern.compile("\\G([0-9]{1,12}(?:\\.[0-9]{1,2})?)\\h*([A-Za-z]+)\\h*");
-    private static final Duration LONGEST = Duration.ofDays(3650);
+    static final Duration LONGEST = Duration.ofDays(3650);
 
     private Durations() {}
 

@@ -33,7 +33,7 @@ public final class LogPublisher implements EventPublisher {
     private final EventJson json;
     private final Function<String, Optional<Throwable>> failures;
 
-    /** @param failures takes the masked exception of a Java job, by its run's id */
+    /** {@code failures} takes the masked exception of a Java job, by its run's id. */
     public LogPublisher(EventJson json, Function<String, Optional<Throwable>> failures) {
         this(json, failures, LoggerFactory.getLogger(LogPublisher.class));
     }
@@ -47,9 +47,8 @@ public final class LogPublisher implements EventPublisher {
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
         Level level = level(event);
-        Optional<Throwable> failure = event instanceof Released end
-                ? failures.apply(end.run().runId())
-                : Optional.empty();
+        Optional<Throwable> failure =
+                event instanceof Released end ? failures.apply(end.run().runId()) : Optional.empty();
         if (!log.isEnabledForLevel(level)) {
             return;
         }
@@ -77,13 +76,21 @@ public final class LogPublisher implements EventPublisher {
         return field.getKey().equals("runId") ? "run" : field.getKey();
     }
 
+    /** The outage has its own warning, which the slots of {@code @every} would repeat every few seconds. */
+    private static boolean isBetweenMinutes(Skipped skip) {
+        return skip.source().equals("schedule")
+                && skip.triggerId()
+                        .filter(id -> id.matches(".*T\\d\\d:\\d\\d:\\d\\dZ"))
+                        .isPresent();
+    }
+
     private static Level level(CoordinatorEvent event) {
         if (event instanceof Heartbeat) {
             return Level.DEBUG;
         }
         if (event instanceof Skipped skip) {
             return switch (skip.reason()) {
-                case UNAVAILABLE -> Level.WARN;
+                case UNAVAILABLE -> isBetweenMinutes(skip) ? Level.INFO : Level.WARN;
                 case HELD, DUPLICATE, PAUSED, DISABLED, DRAINING, GIVEN_UP, NOT_ELIGIBLE -> Level.INFO;
             };
         }

@@ -25,4 +25,18 @@ public enum QueueReason {
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
+
+    /** For people. */
+    public String explanation() {
+        return switch (this) {
+            case HELD -> "waiting for the job's lock";
+            case GROUP -> "waiting for its group";
+            case DEPLOYMENT -> "waiting for a deployment (exec --all)";
+            case NODES -> "waiting for a node that may run it";
+            case MAX_RUNS -> "waiting for a node below maxRuns";
+            case DRAINING -> "waiting for a node that is not stopping";
+            case RECOVERY -> "waiting because a lock store has restarted, lost its data or become unreachable";
+            case STORE -> "waiting because a lock store is down";
+        };
+    }
 }

@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.Ports;
@@ -141,6 +142,7 @@ final class SpringBootIT {
         assertThat(maven.exitValue()).as(output("maven")).isZero();
     }
 
+    @CanIgnoreReturnValue
     private Process start(String node, Map<String, String> settings) throws Exception {
         stores.redis().tell("PING");
         ProcessBuilder application = Programs.java(

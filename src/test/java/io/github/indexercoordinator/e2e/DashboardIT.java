@@ -190,7 +190,7 @@ final class DashboardIT {
         page.awaitText(PRICE_PROBLEM, "Enter the token to see the reason.");
 
         page.run("""
-                Promise.all([import('./schedule.js'), import('./times.js')]).then(([schedule, times]) => {
+                Promise.all([import('./dashboard/schedule.js'), import('./dashboard/times.js')]).then(([schedule, times]) => {
                   document.body.dataset.schedule = schedule.scheduleText({ after: [], lock: { startable: false } });
                   document.body.dataset.labels = new Set(times.axisTimes(null, [0, 86400, 172800])).size;
                 })""");

@@ -90,6 +90,29 @@ class LogPublisherTest {
         assertEquals("a\\u000aINFO faked=line", fields(log(hostile)).get("error"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "schedule, 2027-01-01T02:10Z, WARN",
+        "schedule, 2027-01-01T02:10:05Z, INFO",
+        "cli, 2027-01-01T02:10:05Z, WARN"
+    })
+    void outageIsNoWarningForEachSlotOfSeconds(String source, String id, String level) {
+        CoordinatorEvent skipped = new CoordinatorEvent.Skipped(
+                "price",
+                SampleEvents.AT,
+                Optional.of(id),
+                source,
+                SkipReason.UNAVAILABLE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+
+        assertEquals(Level.toLevel(level), log(skipped).getLevel());
+    }
+
     @Test
     void whatIsDegradedIsAWarning() {
         assertEquals(Level.WARN, log(SampleEvents.lost()).getLevel());

@@ -13,7 +13,6 @@ import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.EventReader;
-import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.SkipReason;
@@ -76,7 +75,7 @@ public final class EventText {
                     ? "stopping, cancelled"
                     : "lost its lock, " + lost.cause();
         } else if (event instanceof Queued queued) {
-            return "queued, " + whyQueued(queued.reason());
+            return "queued, " + queued.reason().explanation();
         } else if (event instanceof StoreDown down) {
             return down.store() + " is unavailable: " + down.error();
         } else if (event instanceof StoreUp up) {
@@ -97,19 +96,6 @@ public final class EventText {
         return won.reason().equals("takeover")
                 ? "took over from " + won.previous().flatMap(PreviousRun::node).orElse("another node")
                 : "started";
-    }
-
-    private static String whyQueued(QueueReason reason) {
-        return switch (reason) {
-            case HELD -> "waiting for the job's lock";
-            case GROUP -> "waiting for its group";
-            case DEPLOYMENT -> "waiting for a deployment (exec --all)";
-            case NODES -> "waiting for a node that may run it";
-            case MAX_RUNS -> "waiting for a node below maxRuns";
-            case DRAINING -> "waiting for a node that is not stopping";
-            case RECOVERY -> "waiting because a lock store has restarted, lost its data or become unreachable";
-            case STORE -> "waiting because a lock store is down";
-        };
     }
 
     /** Why a trigger was skipped, {@code held by web2, 45 s of its lease left}. */

@@ -68,7 +68,7 @@ public final class Crontab {
             String description,
             boolean generated) {}
 
-    /** @throws IOException if the crontab is too large to translate */
+    /** Reads the lines that are not blank. Fails if the crontab is too large to translate. */
     public static List<Line> parse(String source, String content, boolean hasUserColumn) throws IOException {
         List<Line> lines = new ArrayList<>();
         Map<String, String> variables = new LinkedHashMap<>();

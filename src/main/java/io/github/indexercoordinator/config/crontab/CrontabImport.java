@@ -32,7 +32,7 @@ public final class CrontabImport {
     private final Yaml yaml;
     private long bytes;
 
-    /** @throws IOException if the result would be too large for a node */
+    /** Translates the lines. Fails if the result would be too large for a node. */
     public CrontabImport(List<Crontab.Line> lines, CronHost host) throws IOException {
         this.lines = lines;
         this.host = host;

@@ -118,7 +118,7 @@ final class ServerDependence {
     }
 
     private boolean isPartOfTest(int at) {
-        return steps.get(at).feedsPipe() && at + 1 < steps.size() ? isPartOfTest(at + 1) : isTest(at);
+        return (steps.get(at).feedsPipe() && at + 1 < steps.size()) ? isPartOfTest(at + 1) : isTest(at);
     }
 
     private boolean isTest(int at) {

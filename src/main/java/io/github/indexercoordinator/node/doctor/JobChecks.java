@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class JobChecks {
     private JobChecks() {}
 
-    /** @param asNodeUser whether this process has the node's access to files */
+    /** With {@code asNodeUser}, this process has the node's access to files. */
     public static List<Finding> of(Configuration configuration, boolean asNodeUser) {
         List<IndexerSettings> jobs = configuration.indexers().values().stream()
                 .filter(job -> job.policy().enabled())
