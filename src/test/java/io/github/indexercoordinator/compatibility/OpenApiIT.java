@@ -93,8 +93,9 @@ final class OpenApiIT {
 
     @Test
     void deploymentsAndCancellationsMatchTheDocument(@TempDir Path folder) throws Exception {
+        String jobs = Scenario.JOBS + "  waiting: { command: ['true'] }\n";
         try (TestStores stores = new TestStores();
-                JarNode node = new JarNode("web1", folder, stores.yaml(Setup.REDIS) + Scenario.JOBS)) {
+                JarNode node = new JarNode("web1", folder, stores.yaml(Setup.REDIS) + jobs)) {
             node.start(Release.CURRENT_JAR);
             document = node.get("/api/openapi.json");
             node.command("exec", "succeeded", "failed", "--", "true");
@@ -109,13 +110,14 @@ final class OpenApiIT {
             try (CoordinatorProcess deployment =
                     CoordinatorProcess.start(folder, "-c", "web1.yaml", "exec", "--all", "--wait=5m", "--", "false")) {
                 eventually("the deployment waits", () -> deployment.err().contains("waiting for queued"));
-                assertThat(node.trigger("succeeded", "held-back").getString("reason"))
+                // This job has never run. One that has just run may skip its read, and miss the reservation for 1 s.
+                assertThat(node.trigger("waiting", "held-back").getString("reason"))
                         .isEqualTo("deployment");
                 // A busy node returns its previous report.
                 eventually(
                         "the status has the blocker",
-                        () -> jobStatus(node, "succeeded").getString("blockedBy") != null);
-                assertThat(jobStatus(node, "succeeded").getString("blockedBy")).startsWith("exec --all on web1");
+                        () -> jobStatus(node, "waiting").getString("blockedBy") != null);
+                assertThat(jobStatus(node, "waiting").getString("blockedBy")).startsWith("exec --all on web1");
                 assertThat(jobStatus(node, "queued").getMap()).containsEntry("blockedBy", null);
                 checkRoutes(node);
                 check(node, "POST", "/api/cancellations/queued");
