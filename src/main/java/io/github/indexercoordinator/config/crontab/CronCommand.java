@@ -72,11 +72,14 @@ final class CronCommand {
     /** Replaces only the variables whose value cannot change the syntax. */
     static String expand(String text, Map<String, String> variables) {
         return VARIABLE.matcher(text).replaceAll(found -> {
-            String name = found.group().equals("~") ? "HOME" : found.group().replaceAll("\\W", "");
-            return Matcher.quoteReplacement(Optional.ofNullable(variables.get(name))
+            return Matcher.quoteReplacement(valueOf(found.group(), variables)
                     .filter(value -> value.matches("[\\w./:= -]{1,200}"))
                     .orElse(found.group().replaceAll("[{}]", "")));
         });
+    }
+
+    private static Optional<String> valueOf(String reference, Map<String, String> variables) {
+        return Optional.ofNullable(variables.get(reference.equals("~") ? "HOME" : reference.replaceAll("\\W", "")));
     }
 
     String directory() {
@@ -234,8 +237,7 @@ final class CronCommand {
             return Optional.of(word.text().substring(1, word.text().length() - 1));
         }
         String text = VARIABLE.matcher(word.text()).replaceAll(found -> {
-            String name = found.group().equals("~") ? "HOME" : found.group().replaceAll("\\W", "");
-            return Matcher.quoteReplacement(Optional.ofNullable(variables.get(name))
+            return Matcher.quoteReplacement(valueOf(found.group(), variables)
                     .filter(value -> !value.contains("\""))
                     .orElse("$"));
         });

@@ -107,7 +107,9 @@ public final class CrontabFile {
                                 .equals(0));
         return when(!ownedByRoot, "root does not own it")
                 .or(() -> when((mode & WRITABLE_BY_OTHERS) != 0, "its group or other users can write to it"))
-                .or(() -> when(host.isCronie() && (mode & REFUSED_BY_CRONIE) != 0, "it is executable"));
+                .or(() -> when(
+                        host.isCronie() && (mode & REFUSED_BY_CRONIE) != 0,
+                        "it is executable, or has a special mode bit"));
     }
 
     /** Asks the system, because the user may be defined in a directory service. */

@@ -22,7 +22,7 @@ public final class CrontabImport {
 
         A job or a prefixed line runs on ONE server, and is skipped while its previous run is in progress.
         Per-server lines, such as the cleanup of local files, must stay in cron on every server: remove their jobs here.
-        A job's output is stored, not mailed. Set notify.targets to be told of failures, and warnOnOutput for any output.
+        A job's output is stored, not mailed. For alerts, set notify.targets. For alerts about any output, add warnOnOutput.
         """;
 
     private final List<Crontab.Line> lines;
@@ -61,14 +61,12 @@ public final class CrontabImport {
         List<String> summary = new ArrayList<>();
         lines.forEach(line ->
                 line.error().ifPresent(error -> summary.add(line.place() + ": not valid in a crontab: " + error)));
+        long ignored = lines.stream().filter(line -> line.ignored().isPresent()).count();
         summary.add("Jobs: %d. Lines to prefix: %d. Not imported: %d. Invalid: %d. Lines that can hide a failure: %d."
                 .formatted(
                         ofKind(Kind.JOB).size(),
                         ofKind(Kind.PREFIXED).size(),
-                        ofKind(Kind.UNCHANGED).size()
-                                + lines.stream()
-                                        .filter(line -> line.ignored().isPresent())
-                                        .count(),
+                        ofKind(Kind.UNCHANGED).size() + ignored,
                         summary.size(),
                         translations.values().stream()
                                 .filter(each -> each.hidesFailures)
@@ -78,9 +76,7 @@ public final class CrontabImport {
                         .formatted(
                                 countImported(ServerDependence::hasCondition),
                                 countImported(ServerDependence::mayMaintainServer),
-                                lines.stream()
-                                        .filter(line -> line.ignored().isPresent())
-                                        .count()));
+                                ignored));
         summary.addAll(assumptions());
         summary.add("Nothing was changed. Read the comments in the output before you use it.");
         return summary;

@@ -9,11 +9,13 @@ import java.util.Optional;
 
 /**
  * A call of a program, in a form that is equal for a job and for a crontab line that does the same work. Wrappers,
- * interpreters and redirections are left out.
+ * interpreters, redirections and options such as {@code --quiet} are left out.
  *
  * @param program its absolute path, or its name if it is on the search path and works the same in any directory
  */
 public record Invocation(String program, List<String> arguments) {
+    private static final String VERBOSITY = "-q|-v+|--quiet|--verbose|--no-interaction|--no-ansi";
+
     /** The call that does a job's work; empty if it has no command. */
     public static Optional<Invocation> of(IndexerSettings job) {
         String line = ShellLine.in(job.command())
@@ -52,7 +54,10 @@ public record Invocation(String program, List<String> arguments) {
                             && words.stream().skip(1).noneMatch(word -> word.startsWith("/")));
             calls.add(new Invocation(
                     inDirectory ? resolve(directory, program) : program,
-                    words.stream().skip(1).toList()));
+                    words.stream()
+                            .skip(1)
+                            .filter(word -> !word.matches(VERBOSITY))
+                            .toList()));
         }
         return calls;
     }

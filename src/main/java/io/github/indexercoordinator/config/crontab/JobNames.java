@@ -28,7 +28,7 @@ final class JobNames {
 
     private final Map<List<String>, Integer> occurrences = new HashMap<>();
 
-    /** Announces a line before any is named, so that lines with the same program can be told apart. */
+    /** Announces a line before any is named, so that lines with the same program get distinct names. */
     void expect(String line) {
         String base = baseOf(line);
         lines.merge(base, 1, Integer::sum);
@@ -94,17 +94,22 @@ final class JobNames {
 
     /** The plain words in the arguments, where the end of a path or a URL comes first. */
     private static List<String> arguments(String line) {
-        List<String> words = subject(line).map(Step::words).orElse(List.of());
+        Optional<Step> step = subject(line);
+        List<String> words = new Redactor().command(step.map(Step::words).orElse(List.of()));
+        boolean hasTasks = step.filter(Step::isFramework).isPresent();
         List<String> found = new ArrayList<>();
         int operands = 0;
-        for (String argument : new Redactor().command(words)) {
-            // The first plain word usually names a task. A later one may be a password.
-            if (argument.matches("-\\w+")
-                    || (argument.matches("\\w+") && !argument.equals(words.get(0)) && operands++ > 0)) {
+        for (int index = 0; index < words.size(); index++) {
+            String argument = words.get(index);
+            // The first plain word usually names a task. A later one may be a password, as in -p WORD or USER:WORD.
+            boolean isLaterWord = index > 0 && argument.matches("[\\w:][\\w:-]*") && operands++ > 0;
+            boolean isValue = index > 0 && words.get(index - 1).matches("-\\w+") && !argument.matches("(\\w+:)?/.*");
+            if (argument.matches("-\\w+") || isLaterWord || isValue || (!hasTasks && argument.matches("[^/]*:[^/]*"))) {
                 continue;
             }
             List<String> parts = Stream.of(argument.replaceFirst("^-+", "")
-                            .replaceAll("[?&]\\w+=", "/")
+                            .replaceAll("[?&](job|task|action)=", "/")
+                            .replaceAll("[?&][^/?&]*", "")
                             .split("[/=?&\\s]", -1))
                     .map(JobNames::baseName)
                     .filter(READABLE.asMatchPredicate())

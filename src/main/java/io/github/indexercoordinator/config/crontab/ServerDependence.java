@@ -9,11 +9,19 @@ import java.util.stream.Stream;
 
 /** Finds the signs that a line's effect depends on the server that runs it: a condition, or a system tool. */
 final class ServerDependence {
-    private static final Pattern TEST = Pattern.compile(
-            "test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
-                    + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready|(is|if|on|only|should|can|has|check|test)[-_].*|(.*[-_])?(leader|primary)");
-    private static final Pattern HOST_NAME =
-            Pattern.compile("(?i:\\bhostname(ctl)?\\b)|\\buname\\s+-(n|a|-nodename)|\\$HOST\\s+(!?=|in\\b)");
+    private static final Pattern TEST =
+            Pattern.compile("test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
+                    + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready");
+
+    /** The name of an application's script or task that answers a question. */
+    private static final Pattern QUESTION = Pattern.compile("(?i)(is|if|on|only|should|can|has|check|test)[-_].*"
+            + "|.*[-_]check|(.*[-_])?(leader|primary)|(is|check)(master|leader|primary|active)");
+
+    /** A client's argument that only asks whether a server is up. */
+    private static final Pattern PROBE = Pattern.compile("(.*/)?(ping|health\\w*)/?");
+
+    private static final Pattern HOST_NAME = Pattern.compile(
+            "(?i:\\b(get)?hostname(ctl)?\\b)|\\buname\\s+(-\\w+\\s+)*-(\\w*[na]\\w*|-nodename)|\\$HOST\\s+(!?=|in\\b)");
 
     /** In the name of an application's script or task. */
     private static final Pattern MAINTENANCE =
@@ -63,11 +71,12 @@ final class ServerDependence {
                 || programs.stream().anyMatch(step -> isSystemTool(step) || isNamedAsMaintenance(step));
     }
 
-    /** The first program that is neither a test nor a preparation for the work. An application takes precedence. */
+    /** The first program that is not a test, a preparation or an error handler. An application takes precedence. */
     Optional<Step> work() {
         List<Step> programs = IntStream.range(0, steps.size())
                 .filter(at -> steps.get(at).isMain()
                         && !isPartOfTest(at)
+                        && !handlesError(at)
                         && !HARMLESS.matcher(steps.get(at).name()).matches())
                 .mapToObj(steps::get)
                 .toList();
@@ -76,6 +85,14 @@ final class ServerDependence {
                         !isSystemTool(step) && !CLIENT.matcher(step.name()).matches())
                 .findFirst()
                 .or(() -> programs.stream().findFirst());
+    }
+
+    /** As {@code alert} in {@code work || alert}. */
+    private boolean handlesError(int at) {
+        return at > 0
+                && steps.get(at - 1).next().equals("||")
+                && steps.get(at - 1).isMain()
+                && !isTest(at - 1);
     }
 
     private static boolean isNamedAsMaintenance(Step step) {
@@ -103,9 +120,9 @@ final class ServerDependence {
 
     /** Includes the steps before the last condition, which may set the variables that it tests. */
     private String textOfConditions() {
-        return steps.stream()
-                .limit(lastCondition() + 1L)
-                .filter(step -> !step.isMain() || step.feedsPipe() || isTest(steps.indexOf(step)))
+        return IntStream.rangeClosed(0, lastCondition())
+                .filter(at -> isPartOfTest(at) || steps.get(at).path().matches("|export"))
+                .mapToObj(steps::get)
                 .flatMap(step -> Stream.concat(step.prefix().stream(), step.words().stream()))
                 .collect(Collectors.joining(" "));
     }
@@ -129,30 +146,54 @@ final class ServerDependence {
         if (isFilter(at) && isTest(at - 1)) {
             return true;
         }
-        if (!step.next().matches("&&|\\|\\|") || at + 1 == steps.size()) {
+        if (at + 1 == steps.size()) {
             return false;
+        }
+        if (!step.next().matches("&&|\\|\\|")) {
+            return steps.get(at + 1).prefix().contains("then");
         }
         // Any program is a test if it decides whether the line ends quietly before its work.
         Step following = steps.get(at + 1);
         boolean endsQuietly = following.words().equals(List.of("exit", "0"))
                 || (following.path().equals("exit") && step.next().equals("&&"));
         return TEST.matcher(step.name()).matches()
+                || asksQuestion(step)
                 || step.prefix().contains("!")
                 || (step.isMain() && endsQuietly && at + 2 < steps.size());
     }
 
+    private static boolean asksQuestion(Step step) {
+        List<String> arguments = step.words().stream().skip(1).toList();
+        if (CLIENT.matcher(step.name()).matches()) {
+            return arguments.stream().anyMatch(PROBE.asMatchPredicate());
+        }
+        String task =
+                step.isFramework() && !arguments.isEmpty() ? arguments.get(0).replaceFirst(".*:", "") : step.name();
+        return QUESTION.matcher(task).matches() || step.path().contains("gethostname");
+    }
+
     /** In {@code [ -f env ] && . env; work}, the test guards only a preparation. */
     private boolean guardsWork(int test) {
-        boolean isBlock = !steps.get(test).next().matches("&&|\\|\\|");
+        boolean isChained = steps.get(test).next().matches("&&|\\|\\|");
+        int openBlocks = isChained ? 0 : 1;
         for (Step step : steps.subList(test + 1, steps.size())) {
             if (step.isMain() || step.path().equals("exit")) {
                 return true;
             }
-            isBlock |= step.prefix().contains("{");
-            if (step.path().matches("fi|esac|}") || (!isBlock && step.next().equals(";"))) {
-                return false;
+            openBlocks += (int) Stream.concat(step.prefix().stream(), Stream.of(step.path()))
+                    .filter(word -> word.matches("\\{|if|case|do"))
+                    .count();
+            openBlocks -= step.path().matches("fi|esac|done|}") ? 1 : 0;
+            if (openBlocks <= 0
+                    && (!isChained
+                            || (step.next().equals(";")
+                                    && step.nesting() <= steps.get(test).nesting()))) {
+                break;
             }
         }
-        return false;
+        // Without any other work, a step such as ". job.sh" or "echo > FILE" is the work.
+        return test + 1 < steps.size()
+                && IntStream.range(0, steps.size())
+                        .noneMatch(at -> steps.get(at).isMain() && !isPartOfTest(at));
     }
 }

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.command.ShellScanner.Kind;
 import io.github.indexercoordinator.config.command.ShellScanner.Token;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -14,8 +15,9 @@ import java.util.regex.Pattern;
  * @param prefix the keywords, variables, wrappers and interpreter before the program
  * @param words the program or script, and its arguments; empty if the command has only a prefix
  * @param next the operator after it, apart from parentheses
+ * @param nesting the number of parentheses and inner shells around that operator
  */
-record Step(List<String> prefix, List<String> words, String next) {
+record Step(List<String> prefix, List<String> words, String next, int nesting) {
     private static final String INTERPRETERS = "(\\S*/)?((ea-)?php[\\d.]*(-cli|-cgi)?|python[\\d.]*|perl|ruby|node(js)?"
             + "|(ba|da|z|k)?sh|java|dotnet|deno|bun|Rscript|bundle|rbenv|npm|npx|pnpm|yarn|composer|poetry|pipenv|uv)"
             + "|\\$\\{?(PHP|PYTHON)[^/]*";
@@ -23,7 +25,7 @@ record Step(List<String> prefix, List<String> words, String next) {
     private static final Pattern PREFIX =
             Pattern.compile("(?s)[\\w.]+=.*|[-\\d{][^/]*|\\$\\{?NICE[^/]*|KILL|TERM|.*\\.ini"
                     + "|if|elif|while|until|then|else|do|!|run|"
-                    + "(\\S*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|flock|chronic|cronic|run-one|solo)|"
+                    + "(\\S*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|runuser|flock|chronic|cronic|run-one|solo)|"
                     + INTERPRETERS);
     private static final Pattern PREPARATION = Pattern.compile(
             "cd|test|\\[+|sleep|export|set|umask|mkdir|echo|printf|source|command|\\.|:|true|false|exit|fi|for|case|esac|done|}");
@@ -33,13 +35,15 @@ record Step(List<String> prefix, List<String> words, String next) {
 
     /** The commands of a line in order. Those of an inner {@code sh -c} replace that call, unless it is under a lock. */
     static List<Step> of(String line) {
-        return of(line, "", 0);
+        return of(line, 0, 0);
     }
 
-    private static List<Step> of(String line, String afterLast, int depth) {
+    /** @param depth the number of inner shells around the line */
+    private static List<Step> of(String line, int outerNesting, int depth) {
         List<Step> steps = new ArrayList<>();
         List<String> words = new ArrayList<>();
         boolean inTest = false;
+        int nesting = outerNesting;
         for (Token token : ShellScanner.scan(line)) {
             boolean arithmetic = words.isEmpty() && line.startsWith("((", token.start());
             inTest = (inTest || token.is("[[")) && !token.is("]]");
@@ -48,31 +52,46 @@ record Step(List<String> prefix, List<String> words, String next) {
             } else if (token.isWord() || inTest) {
                 words.add(token.unquoted());
             } else if (token.kind() == Kind.OPERATOR && !token.is("(")) {
-                add(steps, words, token.is(")") ? "" : token.text(), depth);
+                add(steps, words, token.is(")") ? "" : token.text(), nesting, depth);
+            }
+            if (token.is("(", ")")) {
+                // The pattern of a case has no opening parenthesis.
+                nesting = Math.max(outerNesting, nesting + (token.is("(") ? 1 : -1));
             }
         }
-        add(steps, words, afterLast, depth);
+        add(steps, words, "", nesting, depth);
         return steps;
     }
 
     /** Takes the words out of their list. Without any, the operator belongs to the previous step. */
-    private static void add(List<Step> steps, List<String> words, String next, int depth) {
+    private static void add(List<Step> steps, List<String> words, String next, int nesting, int depth) {
         boolean locked = String.join(" ", words).matches("(?s).*\\sexec\\s.*\\s--\\s.*");
-        List<Step> inner = ShellLine.in(words)
+        List<Step> inner = innerLine(words)
                 .filter(line -> depth < MAX_DEPTH && !locked)
-                .map(line -> of(line, next, depth + 1))
+                .map(line -> of(line, nesting + 1, depth + 1))
                 .orElse(List.of());
-        if (!inner.isEmpty()) {
-            steps.addAll(inner);
-        } else if (!words.isEmpty()) {
+        steps.addAll(inner);
+        if (inner.isEmpty() && !words.isEmpty()) {
             int start = startOfProgram(words);
             steps.add(new Step(
-                    List.copyOf(words.subList(0, start)), List.copyOf(words.subList(start, words.size())), next));
-        } else if (!steps.isEmpty() && steps.get(steps.size() - 1).next.isEmpty()) {
+                    List.copyOf(words.subList(0, start)),
+                    List.copyOf(words.subList(start, words.size())),
+                    next,
+                    nesting));
+        } else if (!inner.isEmpty()
+                || (!steps.isEmpty() && steps.get(steps.size() - 1).next.isEmpty())) {
             Step last = steps.remove(steps.size() - 1);
-            steps.add(new Step(last.prefix, last.words, next));
+            steps.add(new Step(last.prefix, last.words, next, nesting));
         }
         words.clear();
+    }
+
+    /** The line that these words pass to a shell, directly or through {@code su}. */
+    private static Optional<String> innerLine(List<String> words) {
+        int line = words.indexOf("-c") + 1;
+        return line > 0 && line < words.size() && words.get(0).matches("(\\S*/)?(su|runuser)")
+                ? Optional.of(words.get(line))
+                : ShellLine.in(words);
     }
 
     private static int startOfProgram(List<String> words) {
@@ -81,7 +100,7 @@ record Step(List<String> prefix, List<String> words, String next) {
             String word = words.get(at);
             boolean isUser = at > 0
                     && words.get(at - 1).equals("-u")
-                    && words.subList(0, at).stream().anyMatch(each -> each.endsWith("sudo"))
+                    && words.subList(0, at).stream().anyMatch(each -> each.matches(".*(sudo|runuser)"))
                     && words.subList(0, at).stream().noneMatch(INTERPRETER.asMatchPredicate());
             if (PREFIX.matcher(word).matches() || isUser) {
                 awaitsLockFile |= word.endsWith("flock");

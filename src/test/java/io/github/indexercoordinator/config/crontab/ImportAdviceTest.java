@@ -70,6 +70,24 @@ final class ImportAdviceTest {
         H=`uname -n`; if [ $H = web1 ]; then bin/work; fi       ¦ NOT IMPORTED
         hostname | grep -q web1 && bin/work                     ¦ NOT IMPORTED
         case $HOSTNAME in web1) bin/work;; esac                 ¦ NOT IMPORTED
+        [ "$(hostname)" = web1 ] && (cd /srv; bin/work)         ¦ NOT IMPORTED
+        [ "$(hostname)" = web1 ] && sh -c 'cd /srv; bin/work'   ¦ NOT IMPORTED
+        [ "$(hostname)" = web1 ] && . /srv/job.sh               ¦ NOT IMPORTED
+        [ `uname -sn` = web1 ] && bin/work                      ¦ NOT IMPORTED
+        if [ -f a ] && [ $(hostname) = b ]; then bin/work; fi   ¦ NOT IMPORTED
+        if [ $(hostname) = a ]; then if [ -f e ]; then . ./e; fi; bin/work; fi ¦ NOT IMPORTED
+        php -r 'exit(gethostname() == "a" ? 0 : 1);' && bin/work ¦ NOT IMPORTED
+        echo "start $(hostname)" >> log; [ -f x ] && bin/work   ¦ CONDITION
+        [ -f /srv/master ] && (cd /srv; bin/work)               ¦ CONDITION
+        [ -f e ] && { . ./e; } && bin/work                      ¦ CONDITION
+        php artisan cluster:is-leader && php artisan report     ¦ CONDITION
+        ismaster.sh && bin/work                                 ¦ CONDITION
+        master-check.sh && bin/work                             ¦ CONDITION
+        mysqladmin -s ping && bin/work                          ¦ CONDITION
+        curl -sf http://localhost/health && bin/work            ¦ CONDITION
+        [ -d tmp ] || (mkdir tmp; umask 2); bin/work            ¦ ´´
+        if [ -f e ]; then . ./e; fi; bin/work                   ¦ ´´
+        php artisan import && php artisan report                ¦ ´´
         """)
     void onlyPlainApplicationLinesHaveNoComment(String line, String expected) throws Exception {
         CrontabImport result = imported("@daily " + line);
@@ -153,6 +171,26 @@ final class ImportAdviceTest {
         assertThat(result.yaml())
                 .filteredOn(line -> line.contains("# GENERATED"))
                 .hasSize(count);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@daily mongodump -u backup -p correct-horse --db shop",
+                "@daily mongodump -p horse shop",
+                "@daily mongodump shop:horse",
+                "@daily mongodump 'https://shop.test/?code=myHorse'",
+                "# FTP account: shop / horse\n@daily mongodump",
+                "# Uses admin / Horse2024!\n@daily mongodump",
+                "# Passwort ist horse\n@daily mongodump"
+            })
+    void possiblePasswordIsNoNameOrDescription(String entry) throws Exception {
+        assertThat(load(text(imported(entry + "\n@hourly mongodump -u backup")), "")
+                        .indexers()
+                        .values())
+                .hasSize(2)
+                .allSatisfy(
+                        job -> assertThat(job.id() + job.policy().description()).doesNotContainIgnoringCase("horse"));
     }
 
     @Test

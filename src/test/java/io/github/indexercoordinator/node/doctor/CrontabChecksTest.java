@@ -21,6 +21,7 @@ final class CrontabChecksTest {
           report: { command: php artisan report --key=hunter2 }
           feed: { command: [bin/feed, de] }
           ping: { command: "curl -s https://shop.test/cron | tee last" }
+          warm: { command: "curl -fs https://shop.test/warm || bin/alert" }
           build: { command: git pull && bin/build }
           make: { command: make report }
           staged: { command: bin/staged, enabled: false }
@@ -40,6 +41,11 @@ final class CrontabChecksTest {
         cd $SHOP && $PY artisan report --key=hunter2                        ¦ report
         cd /srv/shop && bin/build                                           ¦ build
         cd /srv/shop && make report                                         ¦ make
+        curl -fs https://shop.test/warm                                     ¦ warm
+        cd /srv/shop && bin/other || bin/alert                              ¦ ´´
+        su shop -s /bin/sh -c 'cd /srv/shop && bin/feed de'                 ¦ feed
+        runuser -u shop -- /srv/shop/bin/feed de                            ¦ feed
+        /srv/shop/bin/feed de --quiet                                       ¦ feed
         cd /srv/other && git pull && make report                            ¦ ´´
         /srv/shop/bin/feed fr                                               ¦ ´´
         cd /srv/other && php artisan report --key=hunter2                   ¦ ´´
