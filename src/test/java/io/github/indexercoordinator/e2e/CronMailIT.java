@@ -54,6 +54,35 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
+    void logNamesDoubtfulLinesAndMissingFilesWithoutTheirValues() throws Exception {
+        Files.writeString(fleet.file(".env"), "A=1\nDATABASE=hunter2${A}\n");
+        Files.writeString(fleet.file(".env.local"), "A=2\n");
+        fleet.define("feed", "envFile: .env, maskFile: missing.env");
+        fleet.start(Setup.REDIS, 1);
+
+        fleet.run("feed", "first");
+
+        pollSlowly("the run is logged", () -> fleet.node(1).printed().contains("released"));
+        assertThat(fleet.node(1).printed())
+                .contains(".env:2: ", "is exported without", "missing.env")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void maskFileAppliesToTheCapturedOutputOfAPrefixedLine() throws Exception {
+        Files.writeString(fleet.file(".env"), "DB_PASSWORD=hunter2\n");
+        Files.writeString(fleet.file("fail.sh"), "echo cannot use hunter2; exit 3\n");
+        fleet.define("feed", "command: [], maskFile: .env");
+        fleet.start(Setup.REDIS, 1);
+
+        fleet.command("exec --slot --capture feed -- sh fail.sh").awaitExit(3);
+
+        fleet.awaitNotifications(1, "opened failing feed");
+        assertThat(fleet.payloads().toString()).contains("cannot use ***").doesNotContain("hunter2");
+        assertThat(fleet.command("logs feed").awaitExit(0)).contains("cannot use ***");
+    }
+
+    @Test
     void jobSetsItsOwnThreshold() throws Exception {
         fleet.define("flaky", "command: 'false', failures: 2");
         fleet.define("strict", "command: 'false'");

@@ -81,6 +81,20 @@ final class Incident {
         return new Incident(event, now.minus(BATCH_WINDOW), now.plus(BATCH_WINDOW));
     }
 
+    /** The incident for a later event. Output can recur with every second run, so it is damped like a failure. */
+    Incident recurred(Problem event, Instant now) {
+        Incident next = occurred(event, now);
+        if (!event.is(ProblemKind.UNEXPECTED_OUTPUT)) {
+            return next;
+        }
+        if (phase == Phase.CLOSED) {
+            next.flaps = Math.min(flaps + 1, RESOLVE_DELAYS.size() - 1);
+            return next;
+        }
+        present(event, /* wanted= */ true, now);
+        return this;
+    }
+
     Problem problem() {
         return problem;
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.notify;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
+import io.github.indexercoordinator.monitor.rules.HealthRules;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +53,7 @@ final class Incidents {
         for (Problem event : report.occurrences()) {
             Incident known = byKey.get(event.key());
             if (wanted.test(event) && !event.isSilenced() && (known == null || known.isOlderThan(event))) {
-                byKey.put(event.key(), Incident.occurred(event, now));
+                byKey.put(event.key(), known == null ? Incident.occurred(event, now) : known.recurred(event, now));
             }
         }
         report.problems().stream().filter(problem -> !problem.quiet()).forEach(problem -> {
@@ -98,7 +99,9 @@ final class Incidents {
     void withholdReplaced(Instant now) {
         Set<String> announced = byKey.values().stream()
                 .filter(Incident::isAnnounced)
-                .map(incident -> incident.problem().subject())
+                .map(Incident::problem)
+                .filter(HealthRules::canReplaceAnother)
+                .map(Problem::subject)
                 .collect(Collectors.toSet());
         byKey.forEach((key, incident) -> incident.withholdIfReplaced(announced.contains(key.subject()), now));
     }

@@ -104,7 +104,7 @@ final class FailingRule implements HealthRule {
                         kind(),
                         job.name(),
                         summary,
-                        remedy(job, failures.node(), failures.runId(), fleet, OutputAdvice.whyMissing(job)))
+                        remedy(job, failures.node(), failures.runId(), fleet, OutputAdvice.whyMissing(job, fleet)))
                 .withSince(Instant.ofEpochMilli(failures.sinceMillis()))
                 .withOutput(capturedError(job, failures.runId()).orElse(error))
                 .withRun(failures.runId())

@@ -68,6 +68,11 @@ public final class HealthRules {
         return problem.is(ProblemKind.OVERLAP) || problem.is(ProblemKind.NODE_CRASHED);
     }
 
+    /** Whether the problem can be the reason why another one of its subject counts as {@link Resolution#REPLACED}. */
+    public static boolean canReplaceAnother(Problem problem) {
+        return Resolutions.isSuccessor(problem);
+    }
+
     /** Whether problems of this kind can come from a node's heartbeat. */
     static boolean isReportedByNodes(String kind) {
         return !kinds().contains(kind)

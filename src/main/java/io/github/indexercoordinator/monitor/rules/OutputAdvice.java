@@ -26,10 +26,11 @@ final class OutputAdvice {
     }
 
     /** Why the stored output may not explain the job's last failure; empty if nothing suggests that. */
-    static String whyMissing(JobStatus job) {
+    static String whyMissing(JobStatus job, FleetSnapshot fleet) {
         RunInfo last = job.lastRun();
         String error = last.failures().error().text();
-        boolean silent = error.isEmpty() || error.matches("exit code \\d+");
+        // With outputTail: 0, the ledger has no error line even if the run has printed one.
+        boolean silent = fleet.configuration().events().outputTail() > 0 && error.matches("(exit code \\d+)?");
         if (ShellLine.in(job.settings().command())
                 .filter(line -> silent ? Redirections.divertsOutput(line) : Redirections.divertsErrors(line))
                 .isPresent()) {

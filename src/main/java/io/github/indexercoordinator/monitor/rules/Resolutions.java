@@ -35,6 +35,12 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
     private static final Set<ProblemKind> OF_A_WAIT =
             Set.of(ProblemKind.OVERDUE, ProblemKind.BLOCKED, ProblemKind.MISSED_RUN);
 
+    static boolean isSuccessor(Problem problem) {
+        return OF_A_RESULT.stream().anyMatch(problem::is)
+                || OF_A_WAIT.stream().anyMatch(problem::is)
+                || problem.is(ProblemKind.EXEC_FAILED);
+    }
+
     Resolution of(Problem ended) {
         if (ended.notes()
                 .expiresAt()

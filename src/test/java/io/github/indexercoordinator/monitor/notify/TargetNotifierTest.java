@@ -92,6 +92,34 @@ final class TargetNotifierTest {
     }
 
     @Test
+    void unrelatedWarningOfTheSameJobIsNoSuccessor() {
+        nodes.clear();
+        nodes.add(node("web1", /* readByPeople= */ true));
+        Problem output = Problem.warning(ProblemKind.UNEXPECTED_OUTPUT, "feed", "feed printed output.", "");
+        resolution = Resolution.REPLACED;
+        pass(10, output, Problem.warning(ProblemKind.HUNG, "feed", "feed hangs.", ""));
+        pass(60, output);
+
+        resolution = Resolution.RECOVERED;
+        pass(60, output);
+
+        assertThat(messages()).containsOnlyOnce("resolved feed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60", "0"})
+    void jobThatPrintsInEverySecondRunIsDampedLikeOneThatFails(int secondsShown) {
+        for (int run = 0; run < 25; run++) {
+            Problem output = Problem.warning(ProblemKind.UNEXPECTED_OUTPUT, "feed", "feed printed output.", "")
+                    .withSince(now);
+            pass(secondsShown, afterEvent(output, output));
+            pass(120 - secondsShown, afterEvent(output));
+        }
+
+        assertThat(messages()).startsWith("opened feed").endsWith("opened feed").hasSizeLessThanOrEqualTo(5);
+    }
+
+    @Test
     void reconnectIsNotSentButABriefFailureIs() {
         pass(10);
         pass(1, Problem.warning(ProblemKind.STORE_DOWN, "mysql", "MySQL is down.", "Start it."), failing("feed", 1));
@@ -352,18 +380,7 @@ final class TargetNotifierTest {
         storeSilence("mail");
         Problem event = failing("mail", 1).withSince(now);
         pass(1, failing("feed", 1));
-        pass(
-                9,
-                new HealthReport(
-                        now,
-                        List.of(),
-                        Set.of(),
-                        Set.of(),
-                        false,
-                        false,
-                        List.of(event),
-                        ended -> resolution,
-                        ended -> Optional.empty()));
+        pass(9, afterEvent(event));
         pass(120);
 
         assertThat(received).isEmpty();
@@ -457,6 +474,19 @@ final class TargetNotifierTest {
 
     private void pass(int seconds, Problem... problems) {
         pass(seconds, report(List.of(problems), Set.of(), /* quorumLost= */ false));
+    }
+
+    private HealthReport afterEvent(Problem event, Problem... problems) {
+        return new HealthReport(
+                now,
+                List.of(problems),
+                Set.of(),
+                Set.of(),
+                false,
+                false,
+                List.of(event),
+                ended -> resolution,
+                ended -> Optional.empty());
     }
 
     private HealthReport report(List<Problem> problems, Set<String> unknownKinds, boolean quorumLost) {

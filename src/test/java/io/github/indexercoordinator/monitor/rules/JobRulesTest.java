@@ -197,6 +197,16 @@ final class JobRulesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"bin/feed > feed.xml, failed", "python3 feed.py, timed-out"})
+    void withheldOutputIsNotCalledMissing(String command, String outcome) throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("events: { outputTail: 0 }", "command: '" + command + "'");
+        fleet.error = "";
+        fleet.ran("web1", "cli", outcome, Duration.ofMinutes(1));
+
+        assertThat(fleet.report().problems().get(0).remedy()).startsWith("indexer-coordinator logs");
+    }
+
+    @ParameterizedTest
     @CsvSource({"95, ''", "125, overdue price"})
     void intervalOfSecondsGetsAMinuteBeforeItIsOverdue(int secondsSinceRun, String problems) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("schedule: '@every 5s'");
