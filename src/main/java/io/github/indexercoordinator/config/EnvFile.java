@@ -81,12 +81,20 @@ public final class EnvFile {
                         + USE_MASK_FILE);
             }
             Path local = file.resolveSibling(file.getFileName() + ".local");
-            if (!files.contains(local.normalize()) && FileAccess.to(local).call(() -> Files.exists(local))) {
+            if (!files.contains(local.normalize()) && exists(local)) {
                 warnings.add(file + " is exported without " + local + ", so its values override those of that file;"
                         + " list both" + USE_MASK_FILE);
             }
         }
         return new Content(variables, warnings);
+    }
+
+    /** False if its file system does not respond, because a warning is no reason to fail a run. */
+    private static boolean exists(Path file) {
+        return FileAccess.to(file)
+                .start(() -> Files.exists(file))
+                .exceptionally(timeout -> false)
+                .join();
     }
 
     private static EnvFile open(Path file) throws IOException {

@@ -76,6 +76,20 @@ final class HungMountIT extends InstalledFleetSite {
     }
 
     @Test
+    void localEnvFileThatTheJobDoesNotUseCannotFailIt() throws Exception {
+        try (HungMount mount = new HungMount(fleet.file("share"))) {
+            Files.writeString(fleet.file(".env"), "A=1\n");
+            Files.createSymbolicLink(fleet.file(".env.local"), mount.directory().resolve("env"));
+            fleet.define("feed", "envFile: .env");
+            fleet.start(Setup.REDIS, 1);
+
+            fleet.run("feed", "first");
+
+            assertThat(fleet.journal()).containsExactly("feed");
+        }
+    }
+
+    @Test
     void loadingAndExecNameThePathThatHangs() throws Exception {
         try (HungMount mount = new HungMount(fleet.file("share"))) {
             fleet.define("feed", "");
