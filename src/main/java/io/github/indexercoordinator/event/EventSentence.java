@@ -25,7 +25,8 @@ final class EventSentence {
 
     private static String what(CoordinatorEvent event, Optional<Throwable> failure) {
         if (event instanceof LockWon won) {
-            return (won.reason().equals("takeover") ? "started again after a takeover" : "started") + of(won.run());
+            String started = won.reason().equals("takeover") ? "started again after a takeover" : "started";
+            return RunText.lockedFor(won).orElse(started) + of(won.run());
         } else if (event instanceof Released end) {
             return ended(end, failure) + of(end.run());
         } else if (event instanceof Skipped skip) {
@@ -59,7 +60,7 @@ final class EventSentence {
                 .or(() -> end.exitCode()
                         .filter(code -> end.outcome().equals(RunOutcome.FAILED))
                         .map(code -> "exit code " + code));
-        return end.outcome().label() + " after " + TimeText.fine(end.duration())
+        return RunText.outcome(end) + " after " + TimeText.fine(end.duration())
                 + reason.map(text -> ": " + text).orElse("")
                 + end.retryIn()
                         .map(delay -> "; retry after " + TimeText.fine(delay))

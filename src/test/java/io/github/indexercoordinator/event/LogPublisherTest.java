@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.event;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -8,6 +9,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
+import io.github.indexercoordinator.event.CoordinatorEvent.Released;
+import io.github.indexercoordinator.event.CoordinatorEvent.Run;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -48,6 +54,36 @@ class LogPublisherTest {
                         "store", "redis",
                         "intoRunMs", "18000"),
                 fields(line));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cli, started, succeeded",
+        "exec php, locked through the local socket, unlocked",
+        "exec (all jobs), locked by exec --all, exec --all succeeded"
+    })
+    void onlyARunOfTheJobIsSaidToStartAndSucceed(String source, String start, String end) {
+        Run run = new Run("1", SampleEvents.TOKEN, 1, Optional.empty(), source, List.of("price"), List.of("redis"));
+        Duration second = Duration.ofSeconds(1);
+
+        publisher.publish(new LockWon("price", SampleEvents.AT, run, "trigger", second, Optional.empty()), false);
+        publisher.publish(
+                new Released(
+                        "price",
+                        SampleEvents.AT,
+                        run,
+                        RunOutcome.SUCCEEDED,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        second,
+                        second,
+                        Optional.empty()),
+                false);
+
+        assertThat(lines.list)
+                .map(line -> line.getFormattedMessage().replaceFirst(" (after|\\().*", ""))
+                .containsExactly("price " + start, "price " + end);
     }
 
     @Test

@@ -13,8 +13,8 @@ import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.EventReader;
-import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.event.RunText;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.RunResult;
@@ -62,11 +62,12 @@ public final class EventText {
 
     private static String describe(CoordinatorEvent event) {
         if (event instanceof LockWon won) {
-            return started(won) + ", run " + won.run().runId();
+            return RunText.lockedFor(won).orElseGet(() -> started(won)) + ", run "
+                    + won.run().runId();
         } else if (event instanceof Skipped skipped) {
             return "skipped, " + whySkipped(skipped);
         } else if (event instanceof Released released) {
-            return ended(outcome(released), released);
+            return ended(RunText.outcome(released), released);
         } else if (event instanceof LockRevoked revoked) {
             return "cancelled by " + revoked.by() + ", was held by "
                     + revoked.holder().orElseGet(() -> owner(revoked.holderOwner()));
@@ -87,12 +88,6 @@ public final class EventText {
     }
 
     private static String started(LockWon won) {
-        if (won.kind() == RunKind.HOLD) {
-            return "locked through the local socket";
-        }
-        if (!won.kind().countsAsResult()) {
-            return "locked by " + won.kind().description();
-        }
         return won.reason().equals("takeover")
                 ? "took over from " + won.previous().flatMap(PreviousRun::node).orElse("another node")
                 : "started";
@@ -118,21 +113,12 @@ public final class EventText {
         return OwnerToken.revoked(token) ? "a cancelled run" : token;
     }
 
-    /** A socket lock has no result, and that of an exec of several jobs is not this job's. */
-    private static String outcome(Released end) {
-        RunKind kind = end.run().kind();
-        if (kind == RunKind.HOLD) {
-            return end.succeeded() ? "unlocked" : end.outcome().label();
-        }
-        return kind.countsAsResult() ? end.outcome().label() : kind.description() + " " + end.outcome();
-    }
-
     /** How a run ended, which only the whole run can show for a cancelled one. */
     public static String outcome(RecordedRun run, Released end) {
         return run.cancellation()
                 .map(cancelled ->
                         run.kind().countsAsResult() ? cancelled : run.kind().description() + " " + cancelled)
-                .orElseGet(() -> outcome(end));
+                .orElseGet(() -> RunText.outcome(end));
     }
 
     private static String ended(String outcome, Released end) {
