@@ -36,10 +36,7 @@ final class Latency
         $updates = ($search->writes() - $before) / $documents;
         printf("search updates per change: %.2f\n", $updates);
 
-        $before = $this->nodes->cpuSeconds();
-        sleep(60);
-        [$nodes, $jobs] = array_map(fn ($end, $start) => $end - $start, $this->nodes->cpuSeconds(), $before);
-        printf("idle CPU per minute: %.2f s (two nodes %.2f s, their jobs %.2f s)\n", $nodes + $jobs, $nodes, $jobs);
+        $idle = $this->measureIdleCpu();
         $this->nodes->stop();
 
         $baseline = getenv('BASELINE') ? $this->measureBaseline(getenv('BASELINE'), $price + 2) : INF;
@@ -54,7 +51,17 @@ final class Latency
         printf("delay: %.2f times cron's, at most %.2f\n", $share, self::MAX_SHARE);
         echo "targets: 1.3 search updates per change, idle CPU 2 s\n";
         return $lost === 0 && $share <= self::MAX_SHARE && $median <= self::MAX_REGRESSION * $baseline
-            && $updates <= 1.3 && $nodes + $jobs <= 2;
+            && $updates <= 1.3 && $idle <= 2;
+    }
+
+    /** Returns the seconds that the nodes and their jobs use in a minute. */
+    private function measureIdleCpu(): float
+    {
+        $before = $this->nodes->cpuSeconds();
+        sleep(60);
+        [$nodes, $jobs] = array_map(fn ($end, $start) => $end - $start, $this->nodes->cpuSeconds(), $before);
+        printf("idle CPU per minute: %.2f s (two nodes %.2f s, their jobs %.2f s)\n", $nodes + $jobs, $nodes, $jobs);
+        return $nodes + $jobs;
     }
 
     /** Returns the median delay of the version that has this launcher. */
@@ -64,6 +71,8 @@ final class Latency
         $this->nodes->start();
         $this->nodes->trigger('index_cron', '--wait');
         [$median] = $this->measure('baseline', $price, static fn () => null);
+        $this->nodes->trigger('index_cron', '--wait');
+        $this->measureIdleCpu();
         $this->nodes->stop();
         $this->nodes = $current;
         return $median;
