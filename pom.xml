@@ -4,7 +4,7 @@
 
   <groupId>io.github.indexercoordinator</groupId>
   <artifactId>indexer-coordinator</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>jar</packaging>
 
   <name>indexer-coordinator</name>

@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.testing.CurrentStatus;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,6 +98,36 @@ final class MixedFleetIT {
         checkRolledBack(old);
 
         assertThat(folder.resolve("overlaps")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BOTH", "MYSQL"})
+    void failuresAddUpAcrossReleasesAndSurviveTheWayBack(Setup setup) throws Exception {
+        String settings = stores.yaml(setup) + """
+                lock: { minInterval: 0s }
+                jobs: { feed: { directory: ., command: [test, -e, fixed] } }
+                """;
+        JarNode node = new JarNode("web1", folder, settings);
+        nodes.add(node);
+        int failures = 0;
+        for (Path jar : List.of(Release.V0_5.jar(), Release.CURRENT_JAR, Release.V0_5.jar())) {
+            node.start(jar);
+            String id = "failure-" + ++failures;
+            node.trigger("feed", id);
+            node.awaitDone("feed", id);
+            String summary = failures == 1 ? "feed failed on web1" : "feed failed " + failures + " times in a row";
+            pollSlowly(summary, () -> node.get("/api/status").encode().contains(summary));
+        }
+        assertThat(storedLedgers(setup)).contains("\"recentFailures\"");
+
+        Files.createFile(folder.resolve("fixed"));
+        node.trigger("feed", "fixed");
+        node.awaitDone("feed", "fixed");
+        node.start(Release.CURRENT_JAR);
+
+        assertThat(CurrentStatus.read(() -> node.get("/api/status").encode()).getJsonArray("problems"))
+                .isEmpty();
+        assertNoUnexpectedError(node);
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the README's first recipe as it is written. Only the port and the state directory differ. */
+/** Follows the guide's first recipe as it is written. Only the port and the state directory differ. */
 final class OneMachineRecipeIT {
     private static final String HEADING = "Run a job on one machine";
 
@@ -23,7 +23,8 @@ final class OneMachineRecipeIT {
 
     @Test
     void threeActionsRunAJob() throws Exception {
-        MarkdownPage recipe = MarkdownPage.read(Path.of("README.md")).section(HEADING);
+        MarkdownPage recipe =
+                MarkdownPage.read(Path.of("docs/getting-started.md")).section(HEADING);
         List<String> commands =
                 recipe.codeBlocks("bash").stream().flatMap(String::lines).toList();
         assertThat(commands).hasSize(2);
@@ -41,16 +42,6 @@ final class OneMachineRecipeIT {
         } finally {
             node.kill();
         }
-    }
-
-    @Test
-    void theGuideStartsWithTheSameRecipe() throws Exception {
-        MarkdownPage recipe = MarkdownPage.read(Path.of("README.md")).section(HEADING);
-
-        assertThat(MarkdownPage.read(Path.of("docs/getting-started.md"))
-                        .section(HEADING)
-                        .text())
-                .containsSubsequence(recipe.codeLines().stream().distinct().toList());
     }
 
     private InstalledFleet.Call type(String line) throws IOException {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.EventFeed;
 import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import io.github.indexercoordinator.testing.StandInMagento;
@@ -19,11 +20,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The README's "Install on a Magento cluster in ten minutes" on three servers, its configuration as it stands there. */
+/** Runs the README's Magento example on three servers. Only the addresses and the PHP program differ. */
 @Tag("slow")
 @Tag("quiet") // The README's file keeps the default timeout of one second, which a starved command misses.
 final class TenMinutesIT {
     private static final String PRICE = "catalog_product_price";
+    private static final String NAMESPACE = "production:";
     private static final String[] SERVERS = {"web1", "web2", "web3"};
 
     private static String configuration() throws Exception {
@@ -35,7 +37,8 @@ final class TenMinutesIT {
 
     @Test
     void theClusterRunsEachIndexerAndMagentosCronGroupOnOneServer() throws Exception {
-        try (Site site = new Site("ten-minutes")) {
+        try (Site site = new Site("ten-minutes");
+                NotificationSink sink = new NotificationSink()) {
             site.startRedis();
             StandInShop shop = StandInShop.open(
                     MariadbProcess.shared(), "ten", "m2_", site.redis().port());
@@ -49,13 +52,14 @@ final class TenMinutesIT {
                     server -> written.replace(
                                     "redis://redis.internal:6379/5",
                                     site.redis().uri())
+                            .replace("smtps://USER:PASSWORD@mail.example.com", sink.smtpUri())
                             .replace(
                                     "/var/www/html",
                                     site.folder().resolve(server + "-shop").toString()),
                     SERVERS);
             try (RespConnection redis = new RespConnection(site.redis().port());
                     EventFeed events =
-                            new EventFeed(new RespConnection(site.redis().port()), event -> {})) {
+                            new EventFeed(new RespConnection(site.redis().port()), NAMESPACE, event -> {})) {
                 cronGroup(shop, redis);
                 indexer(shop, redis, events);
                 status(site);
@@ -93,7 +97,7 @@ final class TenMinutesIT {
 
     private static void cronGroup(StandInShop shop, RespConnection redis) throws Exception {
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
-        assertEquals(3L, redis.ask("PUBLISH", "indexer:trigger", "index_cron"));
+        assertEquals(3L, redis.ask("PUBLISH", NAMESPACE + "indexer:trigger", "index_cron"));
         eventually(
                 "it has built what was invalid",
                 () -> shop.state("customer_grid").equals("valid"));
@@ -107,7 +111,7 @@ final class TenMinutesIT {
 
     private static void indexer(StandInShop shop, RespConnection redis, EventFeed events) throws Exception {
         JsonObject trigger = new JsonObject().put("indexer", PRICE).put("id", "release-42");
-        assertEquals(3L, redis.ask("PUBLISH", "indexer:trigger", trigger.encode()));
+        assertEquals(3L, redis.ask("PUBLISH", NAMESPACE + "indexer:trigger", trigger.encode()));
         JsonObject released = events.next("released");
         while (!PRICE.equals(released.getString("indexer"))) {
             released = events.next("released");

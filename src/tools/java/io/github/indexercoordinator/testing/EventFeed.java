@@ -30,10 +30,16 @@ public final class EventFeed implements AutoCloseable {
      * @param teller gets each event, in their order, on the thread that waits for one
      */
     public EventFeed(RespConnection connection, Consumer<JsonObject> teller) throws IOException {
+        this(connection, "", teller);
+    }
+
+    /** Listens to a fleet that has a {@code namespace}. */
+    public EventFeed(RespConnection connection, String namespace, Consumer<JsonObject> teller) throws IOException {
+        String channels = namespace + CHANNELS;
         this.connection = connection;
         this.teller = teller;
-        if (!(connection.ask("PSUBSCRIBE", CHANNELS) instanceof List<?> confirmed) || !confirmed.contains(CHANNELS)) {
-            throw new IOException("Redis did not confirm the subscription to " + CHANNELS);
+        if (!(connection.ask("PSUBSCRIBE", channels) instanceof List<?> confirmed) || !confirmed.contains(channels)) {
+            throw new IOException("Redis did not confirm the subscription to " + channels);
         }
         Thread listener = new Thread(this::listen, "event-feed");
         listener.setDaemon(true);
