@@ -18,7 +18,7 @@ final class CronComments {
 
     /** A disabled line or variable, the legend of the columns, or a possible secret. */
     private static final Pattern NO_DESCRIPTION = Pattern.compile("^[\\d*@]\\S*\\s.*[*/]|=|\\|\\s|\\* \\*"
-            + "|(?i:\\bdom\\b|day of (the )?(week|month)|\\b(pass(w\\w*|phrase)?|pwd?|login|account|user(name)?|key)\\b|secret|token|credential)"
+            + "|(?i:\\bdom\\b|day of (the )?(week|month)|\\b(pass(w\\w*|phrase)?|pwd?|login|key)\\b|\\b(account|user(name)?)\\b.*[:/]|secret|token|credential)"
             + "|\\p{Alpha}\\d++\\p{Alpha}++\\d|\\p{Alpha}{3}\\d\\d");
 
     private static final int MAX_LINES = 2;

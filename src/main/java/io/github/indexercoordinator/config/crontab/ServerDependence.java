@@ -14,8 +14,11 @@ final class ServerDependence {
                     + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready");
 
     /** The name of an application's script or task that answers a question. */
-    private static final Pattern QUESTION = Pattern.compile("(?i)(is|if|on|only|should|can|has|check|test)[-_].*"
-            + "|.*[-_]check|(.*[-_])?(leader|primary)|(is|check)(master|leader|primary|active)");
+    private static final Pattern QUESTION = Pattern.compile("(?i)(is|if|on|only|should|can|has)[-_].*"
+            + "|(.*[-_])?(leader|primary)|(is|check)[-_]?(master|leader|primary|active)|(master|leader)[-_]?check");
+
+    /** Such a script or task may also be the work itself. */
+    private static final Pattern CHECK = Pattern.compile("(check|test)[-_].*|.*[-_]check");
 
     /** A client's argument that only asks whether a server is up. */
     private static final Pattern PROBE = Pattern.compile("(.*/)?(ping|health\\w*)/?");
@@ -60,8 +63,7 @@ final class ServerDependence {
     /** Whether it starts a system tool or a watchdog, or has no application at all, as in {@code echo > FILE}. */
     boolean mayMaintainServer() {
         List<Step> programs = IntStream.range(0, steps.size())
-                .filter(at -> steps.get(at).isMain()
-                        && !HARMLESS.matcher(steps.get(at).name()).matches())
+                .filter(at -> isWork(steps.get(at)))
                 .filter(at -> !isSystemTool(steps.get(at))
                         || !isFilter(at)
                         || steps.get(at).name().equals("xargs"))
@@ -74,10 +76,7 @@ final class ServerDependence {
     /** The first program that is not a test, a preparation or an error handler. An application takes precedence. */
     Optional<Step> work() {
         List<Step> programs = IntStream.range(0, steps.size())
-                .filter(at -> steps.get(at).isMain()
-                        && !isPartOfTest(at)
-                        && !handlesError(at)
-                        && !HARMLESS.matcher(steps.get(at).name()).matches())
+                .filter(at -> isWork(steps.get(at)) && !isPartOfTest(at) && !handlesError(at))
                 .mapToObj(steps::get)
                 .toList();
         return programs.stream()
@@ -157,19 +156,37 @@ final class ServerDependence {
         boolean endsQuietly = following.words().equals(List.of("exit", "0"))
                 || (following.path().equals("exit") && step.next().equals("&&"));
         return TEST.matcher(step.name()).matches()
-                || asksQuestion(step)
+                || asksQuestion(at)
                 || step.prefix().contains("!")
                 || (step.isMain() && endsQuietly && at + 2 < steps.size());
     }
 
-    private static boolean asksQuestion(Step step) {
+    private boolean asksQuestion(int at) {
+        Step step = steps.get(at);
         List<String> arguments = step.words().stream().skip(1).toList();
-        if (CLIENT.matcher(step.name()).matches()) {
-            return arguments.stream().anyMatch(PROBE.asMatchPredicate());
-        }
         String task =
                 step.isFramework() && !arguments.isEmpty() ? arguments.get(0).replaceFirst(".*:", "") : step.name();
-        return QUESTION.matcher(task).matches() || step.path().contains("gethostname");
+        if (QUESTION.matcher(task).matches() || step.path().contains("gethostname")) {
+            return true;
+        }
+        boolean checks = CLIENT.matcher(step.name()).matches()
+                ? arguments.stream().anyMatch(PROBE.asMatchPredicate())
+                : CHECK.matcher(task).matches();
+        // A check that is followed only by a monitoring ping or an error handler is the line's work.
+        return checks
+                && step.next().equals("&&")
+                && steps.subList(0, at).stream().noneMatch(ServerDependence::isApplication)
+                && IntStream.range(at + 1, steps.size())
+                        .takeWhile(later -> !steps.get(later - 1).next().equals("||"))
+                        .anyMatch(later -> isApplication(steps.get(later)));
+    }
+
+    private static boolean isApplication(Step step) {
+        return isWork(step) && !CLIENT.matcher(step.name()).matches();
+    }
+
+    private static boolean isWork(Step step) {
+        return step.isMain() && !HARMLESS.matcher(step.name()).matches();
     }
 
     /** In {@code [ -f env ] && . env; work}, the test guards only a preparation. */
@@ -193,7 +210,6 @@ final class ServerDependence {
         }
         // Without any other work, a step such as ". job.sh" or "echo > FILE" is the work.
         return test + 1 < steps.size()
-                && IntStream.range(0, steps.size())
-                        .noneMatch(at -> steps.get(at).isMain() && !isPartOfTest(at));
+                && IntStream.range(0, steps.size()).noneMatch(at -> isWork(steps.get(at)) && !isPartOfTest(at));
     }
 }

@@ -89,9 +89,11 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
     /** The line that these words pass to a shell, directly or through {@code su}. */
     private static Optional<String> innerLine(List<String> words) {
         int line = words.indexOf("-c") + 1;
-        return line > 0 && line < words.size() && words.get(0).matches("(\\S*/)?(su|runuser)")
-                ? Optional.of(words.get(line))
-                : ShellLine.in(words);
+        // With -u, runuser starts a program, to which the -c belongs.
+        boolean throughSu = line < words.size()
+                && String.join(" ", words.subList(0, line))
+                        .matches("(?s)((\\S*/)?(sudo|nice) )*(\\S*/)?(su|runuser)(?!.* (-u|--) ) .*");
+        return throughSu ? Optional.of(words.get(line)) : ShellLine.in(words);
     }
 
     private static int startOfProgram(List<String> words) {

@@ -88,6 +88,15 @@ final class ImportAdviceTest {
         [ -d tmp ] || (mkdir tmp; umask 2); bin/work            ¦ ´´
         if [ -f e ]; then . ./e; fi; bin/work                   ¦ ´´
         php artisan import && php artisan report                ¦ ´´
+        php artisan orders:check-status && curl https://ping.test/a ¦ ´´
+        php artisan stock:check-levels || bin/alert             ¦ ´´
+        bin/check-expiry || exit 1                              ¦ ´´
+        curl -fs https://shop.test/health || bin/alert          ¦ ´´
+        bin/work && curl https://a.test/ping || curl https://a.test/fail ¦ ´´
+        bin/work && curl https://a.test/ping && bin/more        ¦ ´´
+        runuser -u shop -- php -c /etc/php.ini /srv/export.php  ¦ ´´
+        sudo su - shop -c '[ $(hostname) = web1 ] && bin/work'  ¦ NOT IMPORTED
+        date >> log; [ $(hostname) = web1 ] && . /srv/job.sh    ¦ NOT IMPORTED
         """)
     void onlyPlainApplicationLinesHaveNoComment(String line, String expected) throws Exception {
         CrontabImport result = imported("@daily " + line);
@@ -198,7 +207,7 @@ final class ImportAdviceTest {
         String crontab = """
             # m h dom mon dow command
             @daily cd /x || exit 1; bin/a
-            # Sends the German feed
+            # Sends the user feed
             @daily bin/feed --store=de
             #@daily bin/feed --old
             @daily bin/feed --store=fr --password secretword
@@ -219,7 +228,7 @@ final class ImportAdviceTest {
                 .map(job -> (job.id() + " " + job.policy().description()).strip())
                 .containsExactlyInAnyOrder(
                         "a",
-                        "feed_de Sends the German feed",
+                        "feed_de Sends the user feed",
                         "feed_fr",
                         "curl_mail",
                         "curl_stock",
