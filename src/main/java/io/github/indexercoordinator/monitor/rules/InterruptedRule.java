@@ -36,8 +36,7 @@ final class InterruptedRule extends JobRule {
             findings.report(Problem.warning(
                             kind(),
                             job.name(),
-                            job.name() + " was interrupted " + times
-                                    + " times in a row, and starts from the beginning each time",
+                            job.name() + " was interrupted " + times + " times in a row, and has still not finished",
                             "Check why the nodes restart or lose their leases: indexer-coordinator runs " + job.name()
                                     + ". To stop it: indexer-coordinator cancel " + job.name())
                     .withSince(Instant.ofEpochMilli(job.runs().startedAtMillis())));
