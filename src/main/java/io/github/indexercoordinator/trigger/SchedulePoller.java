@@ -29,7 +29,11 @@ public final class SchedulePoller {
     private Map<ScheduledJob, SlotWatch> watches = Map.of();
     private Instant lastPoll;
 
-    private record ScheduledJob(String id, Timetable schedule) {}
+    private record ScheduledJob(String id, Timetable schedule) {
+        String idOf(Instant slot) {
+            return TriggerSlot.ofScheduled(slot, schedule.zone());
+        }
+    }
 
     /** @param start slots up to and including this time are not triggered */
     public SchedulePoller(LiveConfiguration live, Consumer<Trigger> triggers, Instant start) {
@@ -42,7 +46,7 @@ public final class SchedulePoller {
     public void poll(Instant now) {
         updateWatches();
         lastPoll = now;
-        watches.forEach((job, watch) -> watch.look(now).ifPresent(sight -> act(job.id(), sight)));
+        watches.forEach((job, watch) -> watch.look(now).ifPresent(sight -> act(job, sight)));
     }
 
     /** A new or changed schedule is watched from the previous poll, so no slot falls between two configurations. */
@@ -58,14 +62,13 @@ public final class SchedulePoller {
         watches = current;
     }
 
-    private void act(String indexer, Sight sight) {
+    private void act(ScheduledJob job, Sight sight) {
         if (sight instanceof Sight.Come come) {
-            triggers.accept(
-                    new Trigger(indexer, Optional.of(TriggerSlot.ofScheduled(come.slot())), SOURCE).asBroadcast());
+            triggers.accept(new Trigger(job.id(), Optional.of(job.idOf(come.slot())), SOURCE).asBroadcast());
         } else if (sight instanceof Sight.Missed missed) {
             LogLine.at(LOG, Level.WARN)
-                    .addKeyValue("indexer", indexer)
-                    .addKeyValue("slot", TriggerSlot.ofScheduled(missed.first()))
+                    .addKeyValue("indexer", job.id())
+                    .addKeyValue("slot", job.idOf(missed.first()))
                     .log("this node missed a scheduled time because it was suspended or its clock jumped");
         }
     }

@@ -22,6 +22,10 @@ final class CatchUpRule {
     private final Duration window;
 
     // Evaluating a cron expression is too slow to repeat at every poll.
+    private String idOf(Instant slot) {
+        return TriggerSlot.ofScheduled(slot, schedule.zone());
+    }
+
     private Optional<Instant> newestSlot = Optional.empty();
     private Instant cachedFrom = Instant.MIN;
     private Instant cachedUntil = Instant.MIN;
@@ -50,10 +54,10 @@ final class CatchUpRule {
                 .filter(slot -> !slot.isAfter(now.minus(GRACE)) && !slot.isBefore(now.minus(window)))
                 .filter(slot -> slot.isAfter(baseline(ledger, now).since()))
                 .filter(slot -> slot.toEpochMilli() * 1000 > ledger.pause().untilMicros())
-                .filter(slot -> !ledger.triggerIds().containsKey(TriggerRequest.key(TriggerSlot.ofScheduled(slot))))
-                .filter(slot -> !SlotCall.hasTaken(ledger, TriggerSlot.ofScheduled(slot)))
+                .filter(slot -> !ledger.triggerIds().containsKey(TriggerRequest.key(idOf(slot))))
+                .filter(slot -> !SlotCall.hasTaken(ledger, idOf(slot)))
                 .filter(slot -> FollowUp.catchUpOf(slot).neededIn(ledger))
-                .map(slot -> Trigger.ofFollowUp(job.name(), TriggerSlot.ofScheduled(slot), FollowUp.catchUpOf(slot)));
+                .map(slot -> Trigger.ofFollowUp(job.name(), idOf(slot), FollowUp.catchUpOf(slot)));
     }
 
     private Optional<Instant> newestSlot(Instant now) {
