@@ -74,7 +74,7 @@ public final class CrontabImport {
         summary.add(
                 "Lines with a condition: %d. Lines that may maintain their own server: %d. Lines that cron ignores: %d."
                         .formatted(
-                                countImported(ServerDependence::hasCondition),
+                                countImported(line -> line.conditions().exist()),
                                 countImported(ServerDependence::mayMaintainServer),
                                 ignored));
         summary.addAll(assumptions());

@@ -50,8 +50,7 @@ public record Invocation(String program, List<String> arguments) {
             boolean inDirectory = program.contains("/")
                     || step.isFramework()
                     || (step.isInterpreted() && !step.path().startsWith("/"))
-                    || (ServerDependence.isSystemTool(step)
-                            && words.stream().skip(1).noneMatch(word -> word.startsWith("/")));
+                    || (Programs.isSystemTool(step) && words.stream().skip(1).noneMatch(word -> word.startsWith("/")));
             calls.add(new Invocation(
                     inDirectory ? resolve(directory, program) : program,
                     words.stream()

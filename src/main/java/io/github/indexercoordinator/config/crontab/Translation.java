@@ -83,7 +83,7 @@ final class Translation {
                     "It " + (entry.times().equals("@reboot") ? "runs at boot" : "seems to maintain its own server")
                             + ", so keep it in cron on every server");
         }
-        if (dependence.testsHostName()) {
+        if (dependence.conditions().testHostName()) {
             return Optional.of(
                     "It tests the host's name, so a run on any other server would do nothing. Remove the test and"
                             + " import it again. If only certain servers may run it, set nodes");
@@ -188,7 +188,7 @@ final class Translation {
     }
 
     private void describeDependence() {
-        if (dependence.hasCondition()) {
+        if (dependence.conditions().exist()) {
             notes.add(
                     "CONDITION: a test decides whether the work runs. If it is about the server, its files or its processes,");
             notes.add("a run on another server does nothing: remove the test, and "
@@ -197,7 +197,7 @@ final class Translation {
                             : "keep the line only on those servers, as nodes does for a job."));
             notes.add("If TEST && WORK declines, the run counts as a failure: write TEST || exit 0; WORK.");
         }
-        if (dependence.testsDate()) {
+        if (dependence.conditions().testDate()) {
             notes.add("A job's schedule can replace a test of the date: \"0 4 L * *\" is the last day of the month,"
                     + " \"0 4 * * MON#1\" its first Monday, and \"0 4 * * FRIL\" its last Friday.");
         }

@@ -1,0 +1,142 @@
+package io.github.indexercoordinator.config.crontab;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Finds the tests that decide whether the work of a line runs. */
+final class Conditions {
+    private static final Pattern TEST =
+            Pattern.compile("test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
+                    + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready");
+
+    /** The name of an application's script or task that answers a question. */
+    private static final Pattern QUESTION = Pattern.compile("(?i)(is|if|on|only|should|can|has)[-_].*"
+            + "|(.*[-_])?(leader|primary)|(is|check)[-_]?(master|leader|primary|active)|(master|leader)[-_]?check");
+
+    /** Such a script or task may also be the work itself. */
+    private static final Pattern CHECK = Pattern.compile("(check|test)[-_].*|.*[-_]check");
+
+    /** A client's argument that only asks whether a server is up. */
+    private static final Pattern PROBE = Pattern.compile("(.*/)?(ping|health\\w*)/?");
+
+    private static final Pattern HOST_NAME = Pattern.compile(
+            "(?i:\\b(get)?hostname(ctl)?\\b)|\\buname\\s+(-\\w+\\s+)*-(\\w*[na]\\w*|-nodename)|\\$HOST\\s+(!?=|in\\b)");
+
+    private final List<Step> steps;
+
+    Conditions(List<Step> steps) {
+        this.steps = steps;
+    }
+
+    boolean exist() {
+        return lastCondition() >= 0;
+    }
+
+    boolean testHostName() {
+        return HOST_NAME.matcher(textOfConditions()).find();
+    }
+
+    boolean testDate() {
+        return textOfConditions().matches("(?s).*\\b(date|cal)\\b.*");
+    }
+
+    /** As {@code alert} in {@code work || alert}. */
+    boolean handlesError(int at) {
+        return at > 0
+                && steps.get(at - 1).next().equals("||")
+                && steps.get(at - 1).isMain()
+                && !isTest(at - 1);
+    }
+
+    /** Includes the steps before the last condition, which may set the variables that it tests. */
+    private String textOfConditions() {
+        return IntStream.rangeClosed(0, lastCondition())
+                .filter(at -> isPartOfTest(at) || steps.get(at).path().matches("|export"))
+                .mapToObj(steps::get)
+                .flatMap(step -> Stream.concat(step.prefix().stream(), step.words().stream()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private int lastCondition() {
+        return IntStream.range(0, steps.size())
+                .filter(at -> isTest(at) && guardsWork(at))
+                .max()
+                .orElse(-1);
+    }
+
+    boolean isPartOfTest(int at) {
+        return (steps.get(at).feedsPipe() && at + 1 < steps.size()) ? isPartOfTest(at + 1) : isTest(at);
+    }
+
+    private boolean isTest(int at) {
+        Step step = steps.get(at);
+        if (step.path().equals("case") || step.prefix().stream().anyMatch(word -> word.matches("if|elif"))) {
+            return true;
+        }
+        if (at > 0 && steps.get(at - 1).feedsPipe() && isTest(at - 1)) {
+            return true;
+        }
+        if (at + 1 == steps.size()) {
+            return false;
+        }
+        if (!step.next().matches("&&|\\|\\|")) {
+            return steps.get(at + 1).prefix().contains("then");
+        }
+        // Any program is a test if it decides whether the line ends quietly before its work.
+        Step following = steps.get(at + 1);
+        boolean endsQuietly = following.words().equals(List.of("exit", "0"))
+                || (following.path().equals("exit") && step.next().equals("&&"));
+        return TEST.matcher(step.name()).matches()
+                || asksQuestion(at)
+                || step.prefix().contains("!")
+                || (step.isMain() && endsQuietly && at + 2 < steps.size());
+    }
+
+    private boolean asksQuestion(int at) {
+        Step step = steps.get(at);
+        List<String> arguments = step.words().stream().skip(1).toList();
+        String task =
+                step.isFramework() && !arguments.isEmpty() ? arguments.get(0).replaceFirst(".*:", "") : step.name();
+        if (QUESTION.matcher(task).matches() || step.path().contains("gethostname")) {
+            return true;
+        }
+        boolean checks = Programs.isClient(step)
+                ? arguments.stream().anyMatch(PROBE.asMatchPredicate())
+                : CHECK.matcher(task).matches();
+        // A check that is followed only by a monitoring ping or an error handler is the line's work.
+        return checks
+                && step.next().equals("&&")
+                && steps.subList(0, at).stream().noneMatch(Programs::isApplication)
+                && IntStream.range(at + 1, steps.size())
+                        .takeWhile(later -> !steps.get(later - 1).next().equals("||"))
+                        .anyMatch(later -> Programs.isApplication(steps.get(later)));
+    }
+
+    /** In {@code [ -f env ] && . env; work}, the test guards only a preparation. */
+    private boolean guardsWork(int test) {
+        boolean isChained = steps.get(test).next().matches("&&|\\|\\|");
+        int openBlocks = isChained ? 0 : 1;
+        for (Step step : steps.subList(test + 1, steps.size())) {
+            if (step.isMain() || step.path().equals("exit")) {
+                return true;
+            }
+            openBlocks += (int) Stream.concat(step.prefix().stream(), Stream.of(step.path()))
+                    .filter(word -> word.matches("\\{|if|case|do"))
+                    .count();
+            openBlocks -= step.path().matches("fi|esac|done|}") ? 1 : 0;
+            if (openBlocks <= 0
+                    && (!isChained
+                            || (step.next().equals(";")
+                                    && step.nesting() <= steps.get(test).nesting()))) {
+                break;
+            }
+        }
+        // Without any other work, a step such as ". job.sh" or "echo > FILE" is the work.
+        return test + 1 < steps.size()
+                && IntStream.range(0, steps.size())
+                        .noneMatch(at -> Programs.isWork(steps.get(at)) && !isPartOfTest(at));
+    }
+}

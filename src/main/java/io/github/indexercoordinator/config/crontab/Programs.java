@@ -1,0 +1,52 @@
+package io.github.indexercoordinator.config.crontab;
+
+import java.util.regex.Pattern;
+
+/** Classifies the program of a step by its name and path. */
+final class Programs {
+    /** In the name of an application's script or task. */
+    private static final Pattern MAINTENANCE =
+            Pattern.compile("(?i)rotate|watchdog|supervisor|monitor|restart|respawn|keep.?alive|deploy");
+
+    /** They say nothing about the work of a line that also has an application. */
+    private static final Pattern HARMLESS =
+            Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
+
+    private static final Pattern CLIENT = Pattern.compile("curl|wget|lynx|e?links|w3m|fetch|http|GET"
+            + "|mysql\\w*|mariadb[\\w-]*|psql|pg_\\w+|vacuumdb|reindexdb|sqlite3?|sqlplus|sqlcmd|mongo\\w*"
+            + "|redis-cli|clickhouse-client|influx");
+    private static final Pattern SYSTEM_FILE = Pattern.compile("(/usr)?/(sbin|lib|lib64|libexec|share)/.*|/etc/.*");
+    private static final Pattern ON_SEARCH_PATH = Pattern.compile("((/usr|/usr/local|/snap)?/s?bin/)?[\\w.+-]+");
+    private static final Pattern SCRIPT = Pattern.compile(".*\\.(sh|bash|php|phar|py|rb|pl|js)");
+
+    private Programs() {}
+
+    /** Whether it talks to a database or a URL. */
+    static boolean isClient(Step step) {
+        return CLIENT.matcher(step.name()).matches();
+    }
+
+    static boolean isSystemTool(Step step) {
+        if (step.isInterpreted() || step.isFramework() || isClient(step)) {
+            return false;
+        }
+        return SYSTEM_FILE.matcher(step.path()).matches()
+                || (ON_SEARCH_PATH.matcher(step.path()).matches()
+                        && !SCRIPT.matcher(step.path()).matches());
+    }
+
+    static boolean isNamedAsMaintenance(Step step) {
+        return step.words().stream()
+                .limit(isClient(step) ? 0 : 2)
+                .map(JobNames::baseName)
+                .anyMatch(MAINTENANCE.asPredicate());
+    }
+
+    static boolean isApplication(Step step) {
+        return isWork(step) && !isClient(step);
+    }
+
+    static boolean isWork(Step step) {
+        return step.isMain() && !HARMLESS.matcher(step.name()).matches();
+    }
+}
