@@ -29,11 +29,7 @@ public final class SchedulePoller {
     private Map<ScheduledJob, SlotWatch> watches = Map.of();
     private Instant lastPoll;
 
-    private record ScheduledJob(String id, Timetable schedule) {
-        String idOf(Instant slot) {
-            return TriggerSlot.ofScheduled(slot, schedule.zone());
-        }
-    }
+    private record ScheduledJob(String id, Timetable schedule) {}
 
     /** @param start slots up to and including this time are not triggered */
     public SchedulePoller(LiveConfiguration live, Consumer<Trigger> triggers, Instant start) {
@@ -64,11 +60,12 @@ public final class SchedulePoller {
 
     private void act(ScheduledJob job, Sight sight) {
         if (sight instanceof Sight.Come come) {
-            triggers.accept(new Trigger(job.id(), Optional.of(job.idOf(come.slot())), SOURCE).asBroadcast());
+            String id = TriggerSlot.ofScheduled(come.slot(), job.schedule());
+            triggers.accept(new Trigger(job.id(), Optional.of(id), SOURCE).asBroadcast());
         } else if (sight instanceof Sight.Missed missed) {
             LogLine.at(LOG, Level.WARN)
                     .addKeyValue("indexer", job.id())
-                    .addKeyValue("slot", job.idOf(missed.first()))
+                    .addKeyValue("slot", TriggerSlot.ofScheduled(missed.first(), job.schedule()))
                     .log("this node missed a scheduled time because it was suspended or its clock jumped");
         }
     }

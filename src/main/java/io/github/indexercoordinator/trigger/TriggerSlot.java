@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.trigger;
 
+import io.github.indexercoordinator.config.Timetable;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -41,8 +41,8 @@ public record TriggerSlot(Duration length) {
     }
 
     /** The id of a schedule's slot. It has seconds unless the slot is a whole minute in the schedule's zone. */
-    public static String ofScheduled(Instant slot, ZoneId zone) {
-        return (slot.atZone(zone).getSecond() == 0 ? MINUTES : SECONDS).format(slot);
+    public static String ofScheduled(Instant slot, Timetable schedule) {
+        return (slot.atZone(schedule.zone()).getSecond() == 0 ? MINUTES : SECONDS).format(slot);
     }
 
     /** Whether a crontab line with this interval gets a different slot for every call, in any time zone. */

@@ -22,10 +22,6 @@ final class CatchUpRule {
     private final Duration window;
 
     // Evaluating a cron expression is too slow to repeat at every poll.
-    private String idOf(Instant slot) {
-        return TriggerSlot.ofScheduled(slot, schedule.zone());
-    }
-
     private Optional<Instant> newestSlot = Optional.empty();
     private Instant cachedFrom = Instant.MIN;
     private Instant cachedUntil = Instant.MIN;
@@ -58,6 +54,10 @@ final class CatchUpRule {
                 .filter(slot -> !SlotCall.hasTaken(ledger, idOf(slot)))
                 .filter(slot -> FollowUp.catchUpOf(slot).neededIn(ledger))
                 .map(slot -> Trigger.ofFollowUp(job.name(), idOf(slot), FollowUp.catchUpOf(slot)));
+    }
+
+    private String idOf(Instant slot) {
+        return TriggerSlot.ofScheduled(slot, schedule);
     }
 
     private Optional<Instant> newestSlot(Instant now) {

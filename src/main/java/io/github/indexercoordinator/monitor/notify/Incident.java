@@ -88,11 +88,15 @@ final class Incident {
             return next;
         }
         if (phase == Phase.CLOSED) {
-            next.flaps = Math.min(flaps + 1, RESOLVE_DELAYS.size() - 1);
+            next.flaps = flapsAfterReturn();
             return next;
         }
         present(event, /* wanted= */ true, now);
         return this;
+    }
+
+    private int flapsAfterReturn() {
+        return Math.min(flaps + 1, RESOLVE_DELAYS.size() - 1);
     }
 
     Problem problem() {
@@ -119,7 +123,7 @@ final class Incident {
             if (!wanted || current.isSilenced()) {
                 return;
             }
-            flaps = Math.min(flaps + 1, RESOLVE_DELAYS.size() - 1);
+            flaps = flapsAfterReturn();
             announced = Optional.empty();
             notBefore = now.plus(BATCH_WINDOW);
             enter(Phase.NEW, now);

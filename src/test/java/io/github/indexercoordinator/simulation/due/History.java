@@ -22,7 +22,6 @@ import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
@@ -294,7 +293,7 @@ public final class History {
             if (Timetable.of(job)
                     .filter(times -> times.next(now.minusSeconds(1)).equals(now))
                     .isPresent()) {
-                String id = TriggerSlot.ofScheduled(now, ZoneOffset.UTC);
+                String id = TriggerSlot.ofScheduled(now, Timetable.of(job).orElseThrow());
                 facts.count(now.getEpochSecond() % 60 == 0 ? "slots at full minutes" : "slots with seconds");
                 dueRuns.add(job.id(), DueRunCheck.Cause.SLOT, world.now(), id);
             }
