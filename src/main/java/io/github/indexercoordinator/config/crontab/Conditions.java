@@ -105,14 +105,18 @@ final class Conditions {
         }
         boolean checks = Programs.isClient(step)
                 ? arguments.stream().anyMatch(PROBE.asMatchPredicate())
+                        && steps.subList(0, at).stream().noneMatch(Programs::isApplication)
                 : CHECK.matcher(task).matches();
-        // A check that is followed only by a monitoring ping or an error handler is the line's work.
-        return checks
-                && step.next().equals("&&")
-                && steps.subList(0, at).stream().noneMatch(Programs::isApplication)
-                && IntStream.range(at + 1, steps.size())
-                        .takeWhile(later -> !steps.get(later - 1).next().equals("||"))
-                        .anyMatch(later -> Programs.isApplication(steps.get(later)));
+        return checks && decidesMoreThanAReport(at);
+    }
+
+    /** A check that is followed only by a monitoring ping or an alert is the line's work. */
+    private boolean decidesMoreThanAReport(int check) {
+        boolean exits = steps.stream().skip(check).anyMatch(step -> step.path().equals("exit"));
+        return IntStream.range(check + 1, steps.size())
+                .takeWhile(at -> exits || !steps.get(at - 1).next().equals(";"))
+                .filter(at -> Programs.isWork(steps.get(at)) && !Programs.isMonitoringPing(steps.get(at)))
+                .anyMatch(at -> !steps.get(at - 1).next().equals("||") || !Programs.maySendAlert(steps.get(at)));
     }
 
     /** In {@code [ -f env ] && . env; work}, the test guards only a preparation. */

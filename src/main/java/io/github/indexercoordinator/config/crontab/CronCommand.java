@@ -100,8 +100,10 @@ final class CronCommand {
 
     boolean writesLogFile() {
         return tokens().stream()
-                .anyMatch(token -> token.kind() == Kind.REDIRECTION
-                        && WRITES_LOG.matcher(token.text()).matches());
+                .filter(token -> token.kind() == Kind.REDIRECTION)
+                .anyMatch(token -> WRITES_LOG
+                        .matcher(token.text() + " " + expand(token.text(), variables))
+                        .matches());
     }
 
     /** The shell line, with a pipe that supplies the text after the first {@code %}. */

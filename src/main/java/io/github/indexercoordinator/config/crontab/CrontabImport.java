@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -42,11 +43,14 @@ public final class CrontabImport {
         options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
         yaml = new Yaml(options);
         JobNames names = new JobNames();
-        lines.stream()
+        List<String> commands = lines.stream()
                 .flatMap(line -> line.entry().stream())
-                .forEach(entry -> names.expect(new CronCommand(entry.command(), host.variablesOf(entry)).line()));
-        lines.forEach(line ->
-                line.entry().ifPresent(entry -> translations.put(line, new Translation(entry, host, names))));
+                .map(entry -> new CronCommand(entry.command(), host.variablesOf(entry)).line())
+                .toList();
+        commands.forEach(names::expect);
+        Set<String> apparentUsers = Translation.apparentUsersIn(commands);
+        lines.forEach(line -> line.entry()
+                .ifPresent(entry -> translations.put(line, new Translation(entry, host, names, apparentUsers))));
         groupByLockFile();
         writeJobs(writeDefaults());
     }

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.config.crontab;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Classifies the program of a step by its name and path. */
 final class Programs {
@@ -12,7 +14,14 @@ final class Programs {
     private static final Pattern HARMLESS =
             Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
 
-    private static final Pattern CLIENT = Pattern.compile("curl|wget|lynx|e?links|w3m|fetch|http|GET"
+    private static final Pattern ALERT = Pattern.compile("(?i)alert|notif|mail|slack|page|report");
+    private static final Pattern MONITORING_URL =
+            Pattern.compile("https?://.*(\\b(ping|hc)\\b|healthchecks|heartbeat|cronitor|nosnch|uptime)");
+    private static final Pattern LOCK_TOOL =
+            Pattern.compile("solo|lockrun|setlock|lckdo|lockf|withlock|with-lock-ex|(dot)?lockfile(-create)?");
+
+    private static final Pattern URL_CLIENT = Pattern.compile("curl|wget|lynx|e?links|w3m|fetch|http|GET");
+    private static final Pattern CLIENT = Pattern.compile(URL_CLIENT.pattern()
             + "|mysql\\w*|mariadb[\\w-]*|psql|pg_\\w+|vacuumdb|reindexdb|sqlite3?|sqlplus|sqlcmd|mongo\\w*"
             + "|redis-cli|clickhouse-client|influx");
     private static final Pattern SYSTEM_FILE = Pattern.compile("(/usr)?/(sbin|lib|lib64|libexec|share)/.*|/etc/.*");
@@ -24,6 +33,23 @@ final class Programs {
     /** Whether it talks to a database or a URL. */
     static boolean isClient(Step step) {
         return CLIENT.matcher(step.name()).matches();
+    }
+
+    static boolean isMonitoringPing(Step step) {
+        return isClient(step) && step.words().stream().anyMatch(MONITORING_URL.asPredicate());
+    }
+
+    static boolean maySendAlert(Step step) {
+        return URL_CLIENT.matcher(step.name()).matches()
+                || ALERT.matcher(step.name()).find();
+    }
+
+    /** The program that takes a lock on this server, as the step itself or as its wrapper. Excludes {@code flock}. */
+    static Optional<String> lockTool(Step step) {
+        return Stream.concat(step.prefix().stream(), Stream.of(step.path()))
+                .map(JobNames::baseName)
+                .filter(LOCK_TOOL.asMatchPredicate())
+                .findFirst();
     }
 
     static boolean isSystemTool(Step step) {

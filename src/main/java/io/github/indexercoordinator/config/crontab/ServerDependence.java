@@ -32,6 +32,10 @@ final class ServerDependence {
                         .anyMatch(step -> Programs.isSystemTool(step) || Programs.isNamedAsMaintenance(step));
     }
 
+    Optional<String> lockTool() {
+        return steps.stream().flatMap(step -> Programs.lockTool(step).stream()).findFirst();
+    }
+
     /** The first program that is not a test, a preparation or an error handler. An application takes precedence. */
     Optional<Step> work() {
         List<Step> programs = IntStream.range(0, steps.size())

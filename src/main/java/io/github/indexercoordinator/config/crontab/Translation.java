@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What becomes of one crontab entry: a job, a prefixed line, or a line that stays as it is. */
 final class Translation {
@@ -40,7 +41,8 @@ final class Translation {
     Kind kind = Kind.JOB;
     boolean hidesFailures;
 
-    Translation(Crontab.Entry entry, CronHost host, JobNames names) {
+    /** @param apparentUsers the first words that look like a user column in any line of the input */
+    Translation(Crontab.Entry entry, CronHost host, JobNames names, Set<String> apparentUsers) {
         this.entry = entry;
         variables = host.variablesOf(entry);
         command = new CronCommand(entry.command(), Map.copyOf(variables));
@@ -49,7 +51,7 @@ final class Translation {
                 .keySet()
                 .removeIf(variable ->
                         CRON_SETTINGS.contains(variable) && !entry.command().contains(variable));
-        Optional<String> reasonToStay = reasonToStay();
+        Optional<String> reasonToStay = reasonToStay(apparentUsers);
         name = reasonToStay.isPresent() ? "" : names.ofLine(command.line(), entry.description());
         try {
             if (reasonToStay.isPresent()) {
@@ -62,6 +64,17 @@ final class Translation {
         }
     }
 
+    static Set<String> apparentUsersIn(List<String> lines) {
+        return lines.stream()
+                .filter(line -> !ShellLine.withoutUser(line).equals(line))
+                .map(Translation::firstWord)
+                .collect(Collectors.toSet());
+    }
+
+    private static String firstWord(String line) {
+        return line.split("\\h", 2)[0];
+    }
+
     void leaveUnchanged(String reason) {
         kind = Kind.UNCHANGED;
         hidesFailures = false;
@@ -70,7 +83,7 @@ final class Translation {
         notes.add("NOT IMPORTED. " + reason + ".");
     }
 
-    private Optional<String> reasonToStay() {
+    private Optional<String> reasonToStay(Set<String> apparentUsers) {
         String line = command.line();
         List<String> words = List.of(line.split("[\\s'\";&|()]+"));
         List<String> programs =
@@ -100,7 +113,7 @@ final class Translation {
                             ? "the command ends at the first %; write \\% for a percent sign"
                             : "it is empty, or has an unclosed quote"));
         }
-        if (entry.user().isEmpty() && !ShellLine.withoutUser(line).equals(line)) {
+        if (entry.user().isEmpty() && apparentUsers.contains(firstWord(line))) {
             return Optional.of("It seems to have a user column; if so, import this file with --system");
         }
         if (ENDS_ON_SUNDAY.matcher(entry.times()).find()) {
@@ -206,6 +219,10 @@ final class Translation {
                     "SYSTEM TOOL: does this line maintain its own server? If so, remove this job and keep the line in cron"
                             + " on every server.");
         }
+        dependence
+                .lockTool()
+                .ifPresent(tool -> notes.add("LOCAL LOCK: " + tool + " excludes only processes on one server."
+                        + " Give the jobs that share this lock the same group."));
         if (entry.generated()) {
             notes.add("GENERATED: a tool seems to write this line, and would restore it at the next deployment."
                     + " Change it in that tool's source too.");

@@ -94,6 +94,15 @@ final class ImportAdviceTest {
         curl -fs https://shop.test/health || bin/alert          ¦ ´´
         bin/work && curl https://a.test/ping || curl https://a.test/fail ¦ ´´
         bin/work && curl https://a.test/ping && bin/more        ¦ ´´
+        bin/check_lock.sh || bin/import                         ¦ CONDITION
+        bin/check_role.sh || exit; bin/import                   ¦ CONDITION
+        bin/check_role.sh || { echo no; exit 1; }; bin/import   ¦ CONDITION
+        bin/check_role.sh && mysql app -e 'call purge()'        ¦ CONDITION
+        bin/check_mount.sh && curl https://shop.test/shopping   ¦ CONDITION
+        bin/warm && bin/check-disk && php artisan export        ¦ CONDITION
+        bin/check_host.sh $(hostname) && curl https://shop.test/cron ¦ NOT IMPORTED
+        bin/check-stock || curl https://chat.test/hook          ¦ ´´
+        bin/check-a || bin/notify-ops; bin/report               ¦ ´´
         runuser -u shop -- php -c /etc/php.ini /srv/export.php  ¦ ´´
         sudo su - shop -c '[ $(hostname) = web1 ] && bin/work'  ¦ NOT IMPORTED
         date >> log; [ $(hostname) = web1 ] && . /srv/job.sh    ¦ NOT IMPORTED
@@ -109,6 +118,24 @@ final class ImportAdviceTest {
                 .contains(
                         "with a condition: " + (expected.contains("CONDITION") ? 1 : 0),
                         "own server: " + (expected.contains("TOOL") ? 1 : 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', textBlock = """
+        @daily cronic solo -port=2037 bin/index         ¦ LOCAL LOCK: solo
+        0 0 */2 * 1 /usr/bin/setlock /tmp/a bin/index   ¦ LOCAL LOCK: setlock
+        OUT=/srv/cron.log⏎@daily bin/a >> $OUT 2>&1     ¦ LOG FILE
+        CRONLOG=/srv/a.log⏎@daily bin/a >> $CRONLOG     ¦ LOG FILE
+        """)
+    void fileOrLockOfOneServerIsPointedOut(String crontab, String comment) throws Exception {
+        assertThat(text(imported(crontab.replace('⏎', '\n')))).contains("# " + comment);
+    }
+
+    @Test
+    void userColumnOfOneLineIsRecognizedInTheOthers() throws Exception {
+        String yaml = text(imported("@daily deploy touch restart.txt\n@daily deploy cd /srv && bin/a\n@daily bin/b"));
+
+        assertThat(load(yaml, "").indexers()).containsOnlyKeys("b");
     }
 
     @Test
@@ -200,6 +227,16 @@ final class ImportAdviceTest {
                 .hasSize(2)
                 .allSatisfy(
                         job -> assertThat(job.id() + job.policy().description()).doesNotContainIgnoringCase("horse"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--auth %s", "--login=%s", "shop %s.staple"})
+    void possiblePasswordDoesNotTellJobsApart(String arguments) throws Exception {
+        String line = "@daily bin/sync " + arguments + "\n";
+
+        assertThat(load(text(imported(line.formatted("horse") + line.formatted("tiger"))), "")
+                        .indexers())
+                .containsOnlyKeys("sync", "sync_2");
     }
 
     @Test
