@@ -56,6 +56,7 @@ final class LostWorkTest {
             fleet.advanceSeconds(60);
         }
         assertThat(shop.messages()).containsExactly("opened interrupted a");
+        assertThat(shop.summaries()).containsExactly("a was interrupted 3 times in a row, and has still not finished");
 
         fleet.exit(3, 0);
         fleet.advanceSeconds(60);
