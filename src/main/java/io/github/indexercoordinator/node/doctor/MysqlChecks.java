@@ -19,7 +19,7 @@ public final class MysqlChecks {
             MYSQL,
             DatabaseSessions.UNIDENTIFIABLE + "; it kills none of them, and a stopped or crashed run that was connected"
                     + " keeps its lock until the lease expires",
-            "connect the node and its jobs directly to the server, if a statement can outlast lock.ttl");
+            "connect the node and its jobs directly to the server over TCP, if a statement can outlast lock.ttl");
 
     private MysqlChecks() {}
 
