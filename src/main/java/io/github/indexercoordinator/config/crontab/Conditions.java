@@ -98,8 +98,7 @@ final class Conditions {
     private boolean asksQuestion(int at) {
         Step step = steps.get(at);
         List<String> arguments = step.words().stream().skip(1).toList();
-        String task =
-                step.isFramework() && !arguments.isEmpty() ? arguments.get(0).replaceFirst(".*:", "") : step.name();
+        String task = step.task();
         if (QUESTION.matcher(task).matches() || step.path().contains("gethostname")) {
             return true;
         }
@@ -112,9 +111,10 @@ final class Conditions {
 
     /** A check that is followed only by a monitoring ping or an alert is the line's work. */
     private boolean decidesMoreThanAReport(int check) {
-        boolean exits = steps.stream().skip(check).anyMatch(step -> step.path().equals("exit"));
+        boolean reachesPastSemicolon =
+                steps.stream().skip(check).anyMatch(step -> step.path().equals("exit") || blocksOpenedBy(step) > 0);
         return IntStream.range(check + 1, steps.size())
-                .takeWhile(at -> exits || !steps.get(at - 1).next().equals(";"))
+                .takeWhile(at -> reachesPastSemicolon || !endsList(at - 1, check))
                 .filter(at -> Programs.isWork(steps.get(at)) && !Programs.isMonitoringPing(steps.get(at)))
                 .anyMatch(at -> !steps.get(at - 1).next().equals("||") || !Programs.maySendAlert(steps.get(at)));
     }
@@ -123,18 +123,14 @@ final class Conditions {
     private boolean guardsWork(int test) {
         boolean isChained = steps.get(test).next().matches("&&|\\|\\|");
         int openBlocks = isChained ? 0 : 1;
-        for (Step step : steps.subList(test + 1, steps.size())) {
+        for (int at = test + 1; at < steps.size(); at++) {
+            Step step = steps.get(at);
             if (step.isMain() || step.path().equals("exit")) {
                 return true;
             }
-            openBlocks += (int) Stream.concat(step.prefix().stream(), Stream.of(step.path()))
-                    .filter(word -> word.matches("\\{|if|case|do"))
-                    .count();
+            openBlocks += blocksOpenedBy(step);
             openBlocks -= step.path().matches("fi|esac|done|}") ? 1 : 0;
-            if (openBlocks <= 0
-                    && (!isChained
-                            || (step.next().equals(";")
-                                    && step.nesting() <= steps.get(test).nesting()))) {
+            if (openBlocks <= 0 && (!isChained || endsList(at, test))) {
                 break;
             }
         }
@@ -142,5 +138,17 @@ final class Conditions {
         return test + 1 < steps.size()
                 && IntStream.range(0, steps.size())
                         .noneMatch(at -> Programs.isWork(steps.get(at)) && !isPartOfTest(at));
+    }
+
+    /** Whether a semicolon follows the step, outside any parentheses that were opened after the test. */
+    private boolean endsList(int at, int test) {
+        return steps.get(at).next().equals(";")
+                && steps.get(at).nesting() <= steps.get(test).nesting();
+    }
+
+    private static int blocksOpenedBy(Step step) {
+        return (int) Stream.concat(step.prefix().stream(), Stream.of(step.path()))
+                .filter(word -> word.matches("\\{|if|case|do"))
+                .count();
     }
 }

@@ -19,8 +19,8 @@ final class JobNames {
             Pattern.compile("[A-Za-z][a-z]{1,14}(([:_-][a-z]|[A-Z][a-z])[a-z]{0,14}){0,4}");
 
     /** Matches two arguments if the second has the value of an option for logging in. */
-    private static final Pattern LOGIN =
-            Pattern.compile("(?i)^--[\\w-]*(auth|login|cred|pw)[\\w-]* [^-]| --[\\w-]*(auth|login|cred|pw)[\\w-]*=");
+    private static final Pattern LOGIN = Pattern.compile(
+            "(?i)^--[\\w-]*(auth(?!or\\b)|login|cred|pw)[\\w-]* [^-]| --[\\w-]*(auth(?!or\\b)|login|cred|pw)[\\w-]*=");
 
     private static final int MAX_LENGTH = 50;
     private static final int DESCRIPTION_WORDS = 4;
@@ -106,8 +106,9 @@ final class JobNames {
         int operands = 0;
         for (int index = 0; index < words.size(); index++) {
             String argument = words.get(index);
-            // The first plain word usually names a task. A later one may be a password, as in -p WORD or USER:WORD.
-            boolean isLaterWord = index > 0 && argument.matches("[\\w:][\\w:.-]*") && operands++ > 0;
+            // The first plain word usually names a task. A later one may be a password, as in -p WORD or USER:WORD,
+            // unless it has a file's extension.
+            boolean isLaterWord = index > 0 && argument.matches("(?!.*\\.\\w{2,4}$)[\\w:][\\w:.-]*") && operands++ > 0;
             boolean isValue = index > 0 && words.get(index - 1).matches("-\\w+") && !argument.matches("(\\w+:)?/.*");
             boolean isLogin = index > 0
                     && LOGIN.matcher(words.get(index - 1) + " " + argument).find();

@@ -14,9 +14,9 @@ final class Programs {
     private static final Pattern HARMLESS =
             Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
 
-    private static final Pattern ALERT = Pattern.compile("(?i)alert|notif|mail|slack|page|report");
+    private static final Pattern ALERT = Pattern.compile("(?i)alert|notif|mail|slack|pager");
     private static final Pattern MONITORING_URL =
-            Pattern.compile("https?://.*(\\b(ping|hc)\\b|healthchecks|heartbeat|cronitor|nosnch|uptime)");
+            Pattern.compile("https?://.*(\\b(ping|hc)\\b|healthchecks|heartbeat|cronitor|nosnch|uptime|/api/push/)");
     private static final Pattern LOCK_TOOL =
             Pattern.compile("solo|lockrun|setlock|lckdo|lockf|withlock|with-lock-ex|(dot)?lockfile(-create)?");
 
@@ -41,7 +41,7 @@ final class Programs {
 
     static boolean maySendAlert(Step step) {
         return URL_CLIENT.matcher(step.name()).matches()
-                || ALERT.matcher(step.name()).find();
+                || ALERT.matcher(step.task()).find();
     }
 
     /** The program that takes a lock on this server, as the step itself or as its wrapper. Excludes {@code flock}. */

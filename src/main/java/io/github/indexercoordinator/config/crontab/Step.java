@@ -141,6 +141,11 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
         return FRAMEWORK.matcher(name()).matches();
     }
 
+    /** The task of a framework's console without its namespace, or else the program's name. */
+    String task() {
+        return isFramework() && words.size() > 1 ? words.get(1).replaceFirst(".*:", "") : name();
+    }
+
     boolean feedsPipe() {
         return next.equals("|") || next.equals("|&");
     }

@@ -113,7 +113,7 @@ final class Translation {
                             ? "the command ends at the first %; write \\% for a percent sign"
                             : "it is empty, or has an unclosed quote"));
         }
-        if (entry.user().isEmpty() && apparentUsers.contains(firstWord(line))) {
+        if (entry.user().isEmpty() && apparentUsers.contains(firstWord(line)) && line.matches("(?s)\\S+\\h++[^-].*")) {
             return Optional.of("It seems to have a user column; if so, import this file with --system");
         }
         if (ENDS_ON_SUNDAY.matcher(entry.times()).find()) {

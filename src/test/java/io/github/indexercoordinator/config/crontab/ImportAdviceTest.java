@@ -103,6 +103,11 @@ final class ImportAdviceTest {
         bin/check_host.sh $(hostname) && curl https://shop.test/cron ¦ NOT IMPORTED
         bin/check-stock || curl https://chat.test/hook          ¦ ´´
         bin/check-a || bin/notify-ops; bin/report               ¦ ´´
+        bin/check_role.sh && (cd /srv; bin/work)                ¦ CONDITION
+        bin/check_role.sh && { echo start; bin/work; }          ¦ CONDITION
+        bin/check_lock.sh || bin/generate_report                ¦ CONDITION
+        bin/check-stock $(hostname) || php artisan ops:alert    ¦ ´´
+        bin/check-stock && curl https://status.test/api/push/a  ¦ ´´
         runuser -u shop -- php -c /etc/php.ini /srv/export.php  ¦ ´´
         sudo su - shop -c '[ $(hostname) = web1 ] && bin/work'  ¦ NOT IMPORTED
         date >> log; [ $(hostname) = web1 ] && . /srv/job.sh    ¦ NOT IMPORTED
@@ -133,9 +138,10 @@ final class ImportAdviceTest {
 
     @Test
     void userColumnOfOneLineIsRecognizedInTheOthers() throws Exception {
-        String yaml = text(imported("@daily deploy touch restart.txt\n@daily deploy cd /srv && bin/a\n@daily bin/b"));
+        String yaml =
+                text(imported("@daily deploy touch restart.txt\n@daily deploy cd /srv && bin/a\n@daily deploy --all"));
 
-        assertThat(load(yaml, "").indexers()).containsOnlyKeys("b");
+        assertThat(load(yaml, "").indexers()).containsOnlyKeys("deploy_all");
     }
 
     @Test
@@ -259,6 +265,8 @@ final class ImportAdviceTest {
             @daily bin/login admin batterystaple
             @daily bin/task RemoveOldSessions
             @daily bin/task autoLocation
+            @daily bin/export all orders.csv
+            @daily bin/export all --author=staff
             """;
 
         assertThat(load(text(imported(crontab)), "").indexers().values())
@@ -274,7 +282,9 @@ final class ImportAdviceTest {
                         "login",
                         "login_2",
                         "task_remove_old_sessions",
-                        "task_auto_location");
+                        "task_auto_location",
+                        "export_orders",
+                        "export_staff");
     }
 
     @Test
