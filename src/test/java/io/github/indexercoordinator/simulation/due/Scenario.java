@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.simulation.World.MINUTE;
 import static io.github.indexercoordinator.simulation.World.MS;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -198,14 +199,23 @@ final class Scenario {
         }
     }
 
-    /** Lies between two full minutes, so that it contains no slot. */
+    /** Contains no slot, so that it drops no trigger. */
     private void harmlessPause() {
         String job = anyJob();
         if (history.settings(job).policy().expectEvery().isEmpty()) {
             long start = History.nextMinute(world.now()) + 5 * SECOND;
-            world.at(start, () -> operator.pause(job, Pause.DEFAULT_LENGTH));
-            world.at(start + world.upTo(50 * SECOND), () -> operator.resume(job));
+            long end = start + world.upTo(50 * SECOND);
+            if (!hasSlotBetween(job, start - SECOND, end + SECOND)) {
+                world.at(start, () -> operator.pause(job, Pause.DEFAULT_LENGTH));
+                world.at(end, () -> operator.resume(job));
+            }
         }
+    }
+
+    private boolean hasSlotBetween(String job, long start, long end) {
+        return Timetable.of(history.settings(job))
+                .filter(times -> times.next(Host.instant(start)).isBefore(Host.instant(end)))
+                .isPresent();
     }
 
     /** Mostly hits a job that is running, or that has a trigger queued. */
