@@ -90,6 +90,9 @@ final class Storage
         while ($fault === 'hold' && self::setting('release') === '') {
             usleep(20000);
         }
+        if ($fault === 'hold' && self::setting('release') === 'once') {
+            unlink('var/release');
+        }
         if ($fault === '' || $fault === 'hold') {
             return;
         }

@@ -278,7 +278,8 @@ final class IndexCronIT {
             eventually(
                     "the deployment waits",
                     () -> node.http("GET", "/api/status").body().contains("\"deploymentWaitingOn\":\""));
-            shop.set("release", "now");
+            // The second slice is held too, because on a busy host it could end before the node's signal arrives.
+            shop.set("release", "once");
 
             assertThat(node.events().first("released", CRON).getString("outcome"))
                     .isEqualTo("interrupted");
@@ -286,6 +287,7 @@ final class IndexCronIT {
             eventually(
                     "status shows the rest",
                     () -> node.http("GET", "/api/status").body().contains("\"backlog\":2980"));
+            shop.set("release", "now");
             Files.createFile(done);
             assertThat(deploy.exitCode()).as(deploy.err()).isZero();
         }
