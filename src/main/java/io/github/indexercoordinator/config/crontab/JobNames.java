@@ -18,9 +18,10 @@ final class JobNames {
     private static final Pattern READABLE =
             Pattern.compile("[A-Za-z][a-z]{1,14}(([:_-][a-z]|[A-Z][a-z])[a-z]{0,14}){0,4}");
 
+    private static final String LOGIN_OPTION = "--[\\w-]*(auth(?!or\\b)|login|cred|pw)[\\w-]*";
+
     /** Matches two arguments if the second has the value of an option for logging in. */
-    private static final Pattern LOGIN = Pattern.compile(
-            "(?i)^--[\\w-]*(auth(?!or\\b)|login|cred|pw)[\\w-]* [^-]| --[\\w-]*(auth(?!or\\b)|login|cred|pw)[\\w-]*=");
+    private static final Pattern LOGIN = Pattern.compile("(?i)^" + LOGIN_OPTION + " [^-]| " + LOGIN_OPTION + "=");
 
     private static final int MAX_LENGTH = 50;
     private static final int DESCRIPTION_WORDS = 4;
