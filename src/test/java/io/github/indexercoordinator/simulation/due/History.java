@@ -290,10 +290,9 @@ public final class History {
     private void onTick() {
         Instant now = Host.instant(world.now());
         for (IndexerSettings job : configuration().indexers().values()) {
-            if (Timetable.of(job)
-                    .filter(times -> times.next(now.minusSeconds(1)).equals(now))
-                    .isPresent()) {
-                String id = TriggerSlot.ofScheduled(now, Timetable.of(job).orElseThrow());
+            Timetable times = Timetable.of(job).orElse(null);
+            if (times != null && times.next(now.minusSeconds(1)).equals(now)) {
+                String id = TriggerSlot.ofScheduled(now, times);
                 facts.count(now.getEpochSecond() % 60 == 0 ? "slots at full minutes" : "slots with seconds");
                 dueRuns.add(job.id(), DueRunCheck.Cause.SLOT, world.now(), id);
             }
