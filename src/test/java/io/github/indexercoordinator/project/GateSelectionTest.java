@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which slow tests {@code .ci/run} selects without {@code --full}. */
 final class GateSelectionTest {
@@ -97,6 +99,28 @@ final class GateSelectionTest {
             project.output("git checkout -q . && echo >>src/test/java/" + changed + ".java");
             assertThat(changedTests("")).as(changed).containsExactly("integration MysqlIT");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "src/main/resources/magento/Repair/Imports.php",
+                "src/main/java/io/github/indexercoordinator/magento/plan/ViewsPlan.java",
+                "src/test/php/application/Cache.php"
+            })
+    void changeToThePhpProgramSelectsItsTestsExceptTheLargest(String file) throws Exception {
+        createRepository();
+        project.write("src/test/java/Fixture.java", SLOW + "abstract class Fixture { PhpShop shop; }");
+        project.write("src/test/java/SlicesIT.java", "final class SlicesIT extends Fixture {}");
+        project.write("src/test/java/LargeBacklogIT.java", "final class LargeBacklogIT extends Fixture {}");
+        writeClass("UnrelatedIT", SLOW);
+        commitAt("01:00");
+        commitAt("10:00");
+        assertThat(changedTests("")).isEmpty();
+
+        project.write(file, "");
+
+        assertThat(changedTests("")).containsExactly("integration SlicesIT");
     }
 
     private void createRepository() throws Exception {
