@@ -4,7 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron;
 
-use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 // Records the changes that the following indexer:reindex covers. Arguments: [INDEXER]..., by default all

@@ -5,8 +5,8 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron;
 
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\Shop\ShopReport;
 use IndexerCoordinator\Cron\View\BacklogLimits;
+use IndexerCoordinator\Cron\View\ShopReport;
 use IndexerCoordinator\Cron\View\ViewsRun;
 
 // Updates the indexer views. Arguments: [--views-only] [INDEXER=BACKLOG_LIMIT]...

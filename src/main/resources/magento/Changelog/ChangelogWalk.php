@@ -6,8 +6,6 @@ namespace IndexerCoordinator\Cron\Changelog;
 
 use Generator;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\Slice\LimitedState;
-use IndexerCoordinator\Cron\Slice\Slice;
 use Magento\Framework\Mview\ConfigInterface as ViewConfig;
 use Magento\Framework\Mview\View\ChangelogBatchWalker;
 use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsContext;

@@ -6,7 +6,6 @@ namespace IndexerCoordinator\Cron\Changelog;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Shop\Database;
-use IndexerCoordinator\Cron\Slice\Slice;
 use Magento\Framework\Mview\ViewInterface;
 
 /**

@@ -9,7 +9,6 @@ use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\WalkerTables;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\Slices;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 use Throwable;
 
 /**
@@ -57,8 +56,12 @@ final class PurgeJournal
         $this->walkerTables = new WalkerTables($shop);
     }
 
-    /** Takes over from an interrupted run. Its view repeats the update, and thereby registers its tags again. */
-    public function recover(ViewDependencies $dependencies): void
+    /**
+     * Takes over from an interrupted run. Its view repeats the update, and thereby registers its tags again.
+     *
+     * @param callable(ViewQueue, int, list<int>|null): void $requeue receives the update's view, version and slice
+     */
+    public function recover(callable $requeue): void
     {
         if ($this->interrupted === null) {
             return;
@@ -71,7 +74,7 @@ final class PurgeJournal
             // The update may have included changes that arrived after its tags were predicted.
             $predicted = (new PredictedTags($this->shop->database))->of($queue, $version, $slice);
             $queue->repeatAfter($version);
-            $dependencies->interrupted($queue, $version, $slice);
+            $requeue($queue, $version, $slice);
         }
         $this->walkerTables->dropExcept($view, $this->interrupted->tables);
         $this->shop->resetView($view);

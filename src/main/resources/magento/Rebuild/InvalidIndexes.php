@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\Rebuild;
 
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Purge\CachePurger;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;

@@ -6,8 +6,8 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 use Magento\Framework\Module\Manager as Modules;
 use Magento\Framework\Mview\View\ChangelogBatchWalker\IdsContext;
 use Magento\InventoryBundleProductIndexer\Indexer\OptionsStatusSelectBuilder;
@@ -21,10 +21,10 @@ final class BundleStock
 {
     private RepeatedRepair $repairs;
 
-    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
+    public function __construct(private Shop $shop, private Views $views)
     {
         $this->repairs = new RepeatedRepair($shop, 'bundle_children', $this->correct(...), [
-            Products::INVENTORY, ViewDependencies::PRICE, ViewDependencies::SEARCH,
+            Products::INVENTORY, Views::PRICE, Views::SEARCH,
         ]);
     }
 
@@ -57,7 +57,7 @@ final class BundleStock
                 WHERE rebuilt.quantity <> s.quantity OR rebuilt.is_salable <> s.is_salable";
             if ($wrong = array_column($database->rows($sql, []), 'flips', 'entity_id')) {
                 // Queued first, in case the run is killed. No other index reads the quantity.
-                $this->dependencies->changed(array_keys(array_filter($wrong)), [ViewDependencies::PRICE]);
+                $this->views->changed(array_keys(array_filter($wrong)), [Views::PRICE]);
                 // The statement locks the rows that it reads, so it leaves out the other bundles.
                 $database->execute("UPDATE {$this->join($stock, array_keys($wrong))}
                     SET s.quantity = rebuilt.quantity, s.is_salable = rebuilt.is_salable");

@@ -5,8 +5,8 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 
 /**
  * Checks the products whose stock an import has saved, which it does for every row. If nothing has changed, no trigger
@@ -14,7 +14,7 @@ use IndexerCoordinator\Cron\View\ViewDependencies;
  */
 final class ImportedStock
 {
-    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
+    public function __construct(private Shop $shop, private Views $views)
     {
     }
 
@@ -28,8 +28,8 @@ final class ImportedStock
             . ' WHERE product_id IN (?) AND NOT ' . Products::IS_COMPOSITE
             . " AND (indexed.stock_status <> $status OR indexed.qty <> GREATEST(item.qty, 0))";
         $suspects = (new Products($this->shop->database))->select($sql, $products);
-        $this->dependencies->changed($suspects, [ViewDependencies::STOCK]);
-        (new SavedStock($this->shop, $this->dependencies))->check($products);
-        (new BundleStock($this->shop, $this->dependencies))->check($products);
+        $this->views->changed($suspects, [Views::STOCK]);
+        (new SavedStock($this->shop, $this->views))->check($products);
+        (new BundleStock($this->shop, $this->views))->check($products);
     }
 }

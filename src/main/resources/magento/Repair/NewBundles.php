@@ -6,8 +6,8 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 use Magento\Framework\Module\Manager as Modules;
 use Magento\InventoryBundleProductIndexer\Indexer\OptionsStatusSelectBuilder;
 
@@ -17,7 +17,7 @@ use Magento\InventoryBundleProductIndexer\Indexer\OptionsStatusSelectBuilder;
  */
 final class NewBundles
 {
-    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
+    public function __construct(private Shop $shop, private Views $views)
     {
     }
 
@@ -41,8 +41,8 @@ final class NewBundles
             WHERE entity_id IN (?) AND type_id = 'bundle' AND s.sku IS NULL AND NOT EXISTS ($childInStock)";
         if ($bundles = $finder->select($sql, $products)) {
             // Queued first, in case the run is killed.
-            $view = $this->dependencies->firstScheduled(ViewDependencies::PRICE, ViewDependencies::SEARCH);
-            $this->dependencies->changed($bundles, [$view]);
+            $view = $this->views->firstScheduled(Views::PRICE, Views::SEARCH);
+            $this->views->changed($bundles, [$view]);
             $this->shop->database->execute("INSERT IGNORE INTO $stock (sku, quantity, is_salable)
                 SELECT sku, 0, 0 FROM {catalog_product_entity} WHERE entity_id IN (" . implode(',', $bundles) . ')');
         }

@@ -6,7 +6,6 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
-use IndexerCoordinator\Cron\Rebuild\RequiredRebuilds;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
 

@@ -7,11 +7,10 @@ namespace IndexerCoordinator\Cron\Repair;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ChangelogTable;
-use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
-use IndexerCoordinator\Cron\Rebuild\RequiredRebuilds;
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 use Magento\Framework\Stdlib\DateTime\TimezoneInterface;
 
 /**
@@ -21,7 +20,7 @@ use Magento\Framework\Stdlib\DateTime\TimezoneInterface;
 final class RulePrices
 {
     private const CHECKSUM_BITS = 31;
-    private const READERS = [ViewDependencies::PRICE, ViewDependencies::SEARCH];
+    private const READERS = [Views::PRICE, Views::SEARCH];
 
     private function __construct(private Shop $shop, private string $flag)
     {
@@ -58,7 +57,7 @@ final class RulePrices
         $sql = 'SELECT 1 FROM {mview_state} rules, {indexer_state} prices'
             . ' WHERE view_id = ? AND indexer_id = ? AND rules.updated > prices.updated';
         $isForeign = RebuildCheckpoint::viewStamp($database, Products::RULE_DEFINITIONS) !== $ownStamp;
-        if ($isForeign && $database->value($sql, [Products::RULE_DEFINITIONS, ViewDependencies::PRICE])) {
+        if ($isForeign && $database->value($sql, [Products::RULE_DEFINITIONS, Views::PRICE])) {
             $this->queueDifferences();
             $database->setFlag($this->flag, ['ids' => []]);
         }
@@ -82,7 +81,7 @@ final class RulePrices
         if (!$stored) {
             return;
         }
-        $price = $this->shop->indexer(ViewDependencies::PRICE);
+        $price = $this->shop->indexer(Views::PRICE);
         $log = new ChangelogTable($this->shop->database, $price->getView());
         if ($price->getView()->isEnabled() && $log->exists() && !$this->areReadersInvalid()) {
             $after = isset($stored['overflow']) ? null : $this->current();

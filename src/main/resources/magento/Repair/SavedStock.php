@@ -6,9 +6,9 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 use Magento\CatalogRule\Model\ResourceModel\Rule\Collection as Rules;
 
 /**
@@ -20,11 +20,11 @@ final class SavedStock
     private Database $database;
     private RepeatedRepair $repairs;
 
-    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
+    public function __construct(private Shop $shop, private Views $views)
     {
         $this->database = $shop->database;
         $this->repairs = new RepeatedRepair($shop, 'restocked', $this->repair(...), [
-            ViewDependencies::STOCK, Products::RULE_DEFINITIONS, ViewDependencies::PRICE, ViewDependencies::SEARCH,
+            Views::STOCK, Products::RULE_DEFINITIONS, Views::PRICE, Views::SEARCH,
         ]);
     }
 
@@ -45,7 +45,7 @@ final class SavedStock
     /** @param list<int> $children */
     private function repair(array $children): void
     {
-        $this->dependencies->changed($this->lackingRules($children), [ViewDependencies::RULES]);
+        $this->views->changed($this->lackingRules($children), [Views::RULES]);
         $this->markParentsAsSoldOut($children);
     }
 
@@ -89,7 +89,7 @@ final class SavedStock
         $parents = $this->selectSoldOutParents('l.product_id', $children);
         if ($this->database->hasTable('inventory_source_item') && $wrong = $this->database->ids($parents)) {
             // Queued first, in case the run is killed. The price view also purges them, and queues them for search.
-            $this->dependencies->changed($wrong, [ViewDependencies::PRICE]);
+            $this->views->changed($wrong, [Views::PRICE]);
             // The statement locks the rows that it reads, so it leaves out the other families.
             $parents = $this->selectSoldOutParents('p.entity_id', $wrong);
             $this->database->execute("UPDATE {cataloginventory_stock_status} marked

@@ -7,9 +7,9 @@ namespace IndexerCoordinator\Cron\Repair;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ViewRecord;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 
 /**
  * Notices that a product has been sold out or restocked in the default stock, in a shop that shows sold-out products.
@@ -38,7 +38,7 @@ final class SoldOutProducts
         $database = $this->shop->database;
         $finder = new Products($database);
         $family = Ids::distinct($finder->withParents($products));
-        $rebuilt = (string) $this->shop->indexer(ViewDependencies::STOCK)->getState()->getUpdated();
+        $rebuilt = (string) $this->shop->indexer(Views::STOCK)->getState()->getUpdated();
         $stored = $view->soldOutSince === $rebuilt ? $database->flag(self::FLAG) : [];
         if (!isset($stored['ids'])) {
             $queue($family);

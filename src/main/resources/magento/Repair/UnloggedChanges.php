@@ -7,9 +7,8 @@ namespace IndexerCoordinator\Cron\Repair;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
-use IndexerCoordinator\Cron\Rebuild\RequiredRebuilds;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 use Throwable;
 
 /** Queues the changes that no trigger writes to the changelogs. */
@@ -18,7 +17,7 @@ final class UnloggedChanges
     private Products $products;
     private RemovedLinks $links;
 
-    public function __construct(private Shop $shop, private ViewDependencies $dependencies)
+    public function __construct(private Shop $shop, private Views $views)
     {
         $this->products = new Products($shop->database);
         $this->links = new RemovedLinks($shop->database);
@@ -31,9 +30,9 @@ final class UnloggedChanges
         $searches = [
             'imports' => fn () => (new Imports($this->shop->database, $now))->find($this->imported(...)),
             'product links' => fn () => $this->links
-                ->find($now, $this->relinked(...), $this->dependencies->isDeletionPending(...)),
-            'saved stock' => fn () => (new SavedStock($this->shop, $this->dependencies))->checkAgain(),
-            'bundle stock' => fn () => (new BundleStock($this->shop, $this->dependencies))->checkAgain(),
+                ->find($now, $this->relinked(...), $this->views->isDeletionPending(...)),
+            'saved stock' => fn () => (new SavedStock($this->shop, $this->views))->checkAgain(),
+            'bundle stock' => fn () => (new BundleStock($this->shop, $this->views))->checkAgain(),
             'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
             'required rebuilds' => fn () => (new RequiredRebuilds($this->shop))->invalidateResumed(),
         ];
@@ -56,19 +55,19 @@ final class UnloggedChanges
             $this->links->suspect(); // The import may have replaced or removed children.
         }
         $this->relinked($unlogged);
-        $this->dependencies->changed(Ids::distinct($products->filters), [ViewDependencies::ATTRIBUTES]);
+        $this->views->changed(Ids::distinct($products->filters), [Views::ATTRIBUTES]);
         if ($products->stockSettings && (new Salability($this->shop))->ownStocks()) {
-            $this->dependencies->changed($this->withChildren($products->stockSettings), [Products::INVENTORY]);
+            $this->views->changed($this->withChildren($products->stockSettings), [Products::INVENTORY]);
         }
         if ($others = Ids::without(Ids::distinct($products->all), $unlogged)) {
-            (new ImportedStock($this->shop, $this->dependencies))->check($others);
+            (new ImportedStock($this->shop, $this->views))->check($others);
         }
     }
 
     /** @param list<int> $products */
     private function relinked(array $products): void
     {
-        $this->dependencies->changed($this->withChildren($products), ViewDependencies::PRODUCT_VIEWS);
+        $this->views->changed($this->withChildren($products), Views::PRODUCT_VIEWS);
     }
 
     /**
@@ -85,6 +84,6 @@ final class UnloggedChanges
     /** @param list<int> $products */
     private function repriced(array $products): void
     {
-        $this->dependencies->changed($products, [ViewDependencies::PRICE]);
+        $this->views->changed($products, [Views::PRICE]);
     }
 }

@@ -5,8 +5,8 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\Search;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 
 /** The products that the search engine has rejected permanently. Nodes report them (RejectedProducts.java). */
 final class RejectedProducts
@@ -43,7 +43,7 @@ final class RejectedProducts
         $database = $this->shop->database;
         foreach (array_chunk(array_keys($database->flag(self::FLAG)), self::REVIEW_BATCH) as $batch) {
             // During a rebuild, the previous index answers.
-            if ($this->shop->isRebuilding(ViewDependencies::SEARCH)) {
+            if ($this->shop->isRebuilding(Views::SEARCH)) {
                 return;
             }
             $repaired = Ids::without($batch, (new SearchDocuments($this->shop))->missing($batch));
@@ -54,8 +54,8 @@ final class RejectedProducts
         }
         // Only a rebuild shows whether the products that did not fit on the list are still rejected.
         if ($database->flag(self::OVERFLOW) && !$database->flag(self::FLAG)) {
-            echo ViewDependencies::SEARCH . ": invalidated, because more products were rejected than were listed\n";
-            $this->shop->invalidate(ViewDependencies::SEARCH);
+            echo Views::SEARCH . ": invalidated, because more products were rejected than were listed\n";
+            $this->shop->invalidate(Views::SEARCH);
             $this->forgetOverflow();
         }
     }

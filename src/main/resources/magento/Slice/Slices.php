@@ -7,10 +7,11 @@ namespace IndexerCoordinator\Cron\Slice;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
+use IndexerCoordinator\Cron\Changelog\Slice;
 use IndexerCoordinator\Cron\Changelog\VersionSet;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 
 /**
  * Divides a backlog into slices, so that a new change overtakes it. A slice is a set of products that passes through
@@ -47,7 +48,7 @@ final class Slices
     private array $waiting = [];
 
     /** @param array<string, ViewQueue> $queues */
-    public function __construct(private Shop $shop, private array $queues, private ViewDependencies $dependencies)
+    public function __construct(private Shop $shop, private array $queues, private Views $views)
     {
         $this->products = new Products($shop->database);
         $this->size = new SliceSize();
@@ -125,7 +126,7 @@ final class Slices
     /** What a source causes in a view, while it indexes changes that are due, is due as well. */
     private function updateDue(ViewQueue $queue): void
     {
-        $sources = array_intersect($this->dependencies->sourcesOf($queue->id), array_keys($this->indexed));
+        $sources = array_intersect($this->views->sourcesOf($queue->id), array_keys($this->indexed));
         $isNew = !isset($this->due[$queue->id]) || array_intersect($sources, array_keys($this->hadDueRows, true));
         if ($isNew) {
             $this->due[$queue->id] = $queue->log->head();
@@ -159,7 +160,7 @@ final class Slices
     /** A view that keeps its walker would index its whole backlog from outdated sources, and then again. */
     private function mustWait(ViewQueue $queue, int $version): bool
     {
-        $sources = array_intersect_key($this->unfinished, array_flip($this->dependencies->sourcesOf($queue->id)));
+        $sources = array_intersect_key($this->unfinished, array_flip($this->views->sourcesOf($queue->id)));
         return $sources
             && ($this->isWalked($queue)
                 ? array_intersect_key($sources, $this->waiting)

@@ -7,14 +7,14 @@ namespace IndexerCoordinator\Cron\View;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
-use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Repair\CategoryMoves;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Repair\ViewRepairs;
 use IndexerCoordinator\Cron\Search\SearchDocuments;
 use IndexerCoordinator\Cron\Shop\Shop;
-use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 
 /**
  * Queues entities again for views that indexed them from outdated data. Magento's cron leaves them stale.
@@ -24,72 +24,22 @@ use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
  */
 final class ViewDependencies
 {
-    public const STOCK = 'cataloginventory_stock';
-    public const STOCKS = [self::STOCK, Products::INVENTORY];
-    public const CATEGORIES = 'catalog_product_category';
-    public const RULES = 'catalogrule_product';
-    public const ATTRIBUTES = 'catalog_product_attribute';
-    public const PRICE = 'catalog_product_price';
-    public const SEARCH = 'catalogsearch_fulltext';
-    /** The views that read the links, stock or options of a product. */
-    public const PRODUCT_VIEWS = [
-        ...self::STOCKS, self::CATEGORIES, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH,
-    ];
-
     /** By source, the dependents that miss some of its changes: those of tier prices, websites and anchors. */
     private const UNSUBSCRIBED = [
-        self::PRICE => [self::SEARCH],
-        self::CATEGORIES => [self::RULES, self::ATTRIBUTES],
-        Products::CATEGORY_TREE => [self::RULES, self::SEARCH],
+        Views::PRICE => [Views::SEARCH],
+        Views::CATEGORIES => [Views::RULES, Views::ATTRIBUTES],
+        Products::CATEGORY_TREE => [Views::RULES, Views::SEARCH],
     ];
     /** If more entities are outdated in a view, it repeats everything that its sources index. */
     private const MAX_OUTDATED = 20000;
 
-    /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
-    private array $sources = [
-        self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
-        self::ATTRIBUTES => [self::CATEGORIES],
-        self::PRICE => [...self::STOCKS, self::RULES],
-        self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
-    ];
-
     private Products $products;
     private CategoryMoves $moves;
 
-    /** @param array<string, ViewQueue> $queues */
-    public function __construct(private Shop $shop, private array $queues)
+    public function __construct(private Shop $shop, private Views $views)
     {
         $this->products = new Products($shop->database);
         $this->moves = new CategoryMoves($shop->database);
-        $dependencies = $shop->objects->get(DependencyInfoProviderInterface::class);
-        $indexers = $shop->indexers();
-        foreach ($indexers as $id => $indexer) {
-            $declared = array_intersect($dependencies->getIndexerIdsToRunBefore($id), array_keys($indexers));
-            foreach (array_merge(...array_map($shop->sharingIndex(...), $declared)) as $source) {
-                $this->sources[$indexer['view_id']][] = $indexers[$source]['view_id'];
-            }
-        }
-    }
-
-    /** @return array<string, ViewQueue> in Magento's order, except that each view follows its sources */
-    public function inOrder(): array
-    {
-        $ordered = $visited = [];
-        $visit = function (string $view) use (&$visit, &$ordered, &$visited): void {
-            if (isset($this->queues[$view]) && !isset($visited[$view])) {
-                $visited[$view] = true;
-                array_map($visit, $this->sourcesOf($view));
-                $ordered[$view] = $this->queues[$view];
-            }
-        };
-        array_map($visit, array_keys($this->queues));
-        return $ordered;
-    }
-
-    /** @return list<string> */
-    public function sourcesOf(string $view): array
-    {
-        return $this->sources[$view] ?? [];
     }
 
     /**
@@ -102,49 +52,15 @@ final class ViewDependencies
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
         $products = $this->products->of($queue->id, $entities);
-        (new ViewRepairs($this->shop, $this))->after($queue, $products);
+        (new ViewRepairs($this->shop, $this->views))->after($queue, $products);
         $stale = $this->staleAfter($queue->id, $products);
         $changed = $queue->id === Products::CATEGORY_TREE ? $this->moves->moved($products) : $products;
-        foreach (array_diff_key($this->queues, array_flip($except)) as $id => $dependent) {
+        foreach (array_diff_key($this->views->queues, array_flip($except)) as $id => $dependent) {
             // A view without a changelog reports its own failure.
-            if (in_array($queue->id, $this->sourcesOf($id), true) && $dependent->log->exists()) {
+            if (in_array($queue->id, $this->views->sourcesOf($id), true) && $dependent->log->exists()) {
                 $this->requeue($dependent, $products, [...$stale, ...$this->missed($id, $queue->id, $changed)]);
             }
         }
-    }
-
-    /**
-     * Writes the changelog rows that a trigger would have written. Like those, they count towards whenBehind.
-     *
-     * @param list<int> $products
-     * @param list<string> $views
-     */
-    public function changed(array $products, array $views): void
-    {
-        foreach (array_intersect_key($this->queues, array_flip($views)) as $id => $queue) {
-            if ($products && $queue->log->exists()) {
-                $queue->log->append($this->products->entitiesIn($id, $products));
-            }
-        }
-    }
-
-    /** Whether the view is updated by schedule, rather than on save. */
-    public function isScheduled(string $view): bool
-    {
-        return isset($this->queues[$view]);
-    }
-
-    /** The view that passes changes on to this dependent, or the dependent itself if that view is updated on save. */
-    public function firstScheduled(string $source, string $dependent): string
-    {
-        return $this->isScheduled($source) ? $source : $dependent;
-    }
-
-    /** Whether a product was deleted that the price view, which reports deletions, has not processed. */
-    public function isDeletionPending(): bool
-    {
-        $price = $this->queues[self::PRICE] ?? null;
-        return $price?->log->exists() && $this->products->deleted($price->unprocessed());
     }
 
     /**
@@ -159,9 +75,9 @@ final class ViewDependencies
         $categoryRules = "SELECT 1 FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%category_ids%'";
         return match ([$dependent, $source]) {
             // Without such a rule, the pages of a whole branch would be purged for nothing.
-            [self::RULES, Products::CATEGORY_TREE] => $this->shop->database->ids($categoryRules) ? $products : [],
+            [Views::RULES, Products::CATEGORY_TREE] => $this->shop->database->ids($categoryRules) ? $products : [],
             // The attribute index reads the websites of children only.
-            [self::ATTRIBUTES, self::CATEGORIES] => [
+            [Views::ATTRIBUTES, Views::CATEGORIES] => [
                 ...$this->products->linked($products),
                 ...$this->products->deleted($products),
             ],
@@ -176,7 +92,7 @@ final class ViewDependencies
     private function staleAfter(string $view, array $products): array
     {
         return [
-            ...(in_array($view, self::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
+            ...(in_array($view, Views::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
             // The saving process updates prices, rules and search, in this order. The document shows if it got there.
             ...($view === Products::INVENTORY ? (new SearchDocuments($this->shop))->outdated($products) : []),
         ];
@@ -219,8 +135,8 @@ final class ViewDependencies
     private function requeueAll(ViewQueue $queue, array $entities): void
     {
         $products = $this->products->of($queue->id, $entities);
-        foreach ($this->queues as $id => $dependent) {
-            $stale = $queue->id === Products::INVENTORY && in_array($id, [self::PRICE, self::SEARCH], true)
+        foreach ($this->views->queues as $id => $dependent) {
+            $stale = $queue->id === Products::INVENTORY && in_array($id, [Views::PRICE, Views::SEARCH], true)
                 ? $products
                 : $this->missed($id, $queue->id, $products);
             if ($stale && $dependent->log->exists()) {
@@ -238,7 +154,8 @@ final class ViewDependencies
         $earlier = $queue->record->outdated;
         $known = $earlier === null ? null : [...$earlier, ...$indexed];
         $waiting = [];
-        foreach (array_intersect_key($this->queues, array_flip($this->sourcesOf($queue->id))) as $source) {
+        $sources = array_intersect_key($this->views->queues, array_flip($this->views->sourcesOf($queue->id)));
+        foreach ($sources as $source) {
             if ($source->record->outdated === null) {
                 return $known === null ? null : self::limited($known);
             }

@@ -6,14 +6,14 @@ namespace IndexerCoordinator\Cron\View;
 
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Changelog\Slice;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Purge\PredictedTags;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
-use IndexerCoordinator\Cron\Rebuild\CompletedRebuilds;
-use IndexerCoordinator\Cron\Rebuild\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\Slice\Slice;
 use IndexerCoordinator\Cron\Slice\Slices;
 use Throwable;
 
@@ -103,7 +103,7 @@ final class ViewUpdater
         $started = microtime(true);
         // Other views can write to the search index too.
         SearchWrites::check($this->shop);
-        if ($queue->id === ViewDependencies::RULES) {
+        if ($queue->id === Views::RULES) {
             RuleGroupRefill::install($this->shop);
         }
         $this->dependencies->beforeUpdate($queue, $from);
@@ -159,7 +159,7 @@ final class ViewUpdater
         }
         SelectedViews::select([$queue->view]);
         $this->jobCalled = true;
-        $isSearch = $queue->id === ViewDependencies::SEARCH;
+        $isSearch = $queue->id === Views::SEARCH;
         $job = fn () => $this->shop->runJob(Shop::UPDATE_VIEWS, time(), keepsCategories: $isSearch);
         $walk->limitVersion($queue->view, $job);
         // Not reloaded, because a rebuild may have moved the stored version by now.

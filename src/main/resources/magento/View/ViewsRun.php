@@ -7,13 +7,13 @@ namespace IndexerCoordinator\Cron\View;
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
 use IndexerCoordinator\Cron\Changelog\CompleteBatches;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\Slices;
-use Magento\Framework\Mview\ViewInterface;
 use Throwable;
 
 /** One run of index_cron. It updates one view at a time, so that a failure or a lock wait affects only that view. */
@@ -32,6 +32,7 @@ final class ViewsRun
 
     /** @var array<string, ViewQueue> */
     private array $queues;
+    private Views $views;
     private ViewDependencies $dependencies;
     private Slices $slices;
     private PurgeJournal $journal;
@@ -46,12 +47,10 @@ final class ViewsRun
         $this->waits = new LockWaits($shop);
         CompleteBatches::install($shop);
         ChangelogWalk::install($shop);
-        $this->dependencies = new ViewDependencies($shop, array_map(
-            fn (ViewInterface $view): ViewQueue => new ViewQueue($shop->database, $view),
-            SelectedViews::install($shop)
-        ));
-        $this->queues = $this->dependencies->inOrder();
-        $this->slices = new Slices($shop, $this->queues, $this->dependencies);
+        $this->views = new Views($shop, SelectedViews::install($shop));
+        $this->dependencies = new ViewDependencies($shop, $this->views);
+        $this->queues = $this->views->queues;
+        $this->slices = new Slices($shop, $this->queues, $this->views);
         $this->journal = new PurgeJournal($shop, $this->queues, $this->slices, $scheduled);
         $this->updater = new ViewUpdater(
             $shop,
@@ -66,14 +65,14 @@ final class ViewsRun
     /** Returns whether the run succeeded. */
     public function run(): bool
     {
-        $this->journal->recover($this->dependencies);
+        $this->journal->recover($this->dependencies->interrupted(...));
         [$queued, $isScheduled, $scheduledAt] = [true, $this->scheduled, $this->shop->now()];
         do {
             if ($isScheduled) {
                 $scheduledAt = $this->shop->now();
                 $this->blocked = [];
                 $this->waits->forgetTimeout();
-                $queued = (new UnloggedChanges($this->shop, $this->dependencies))->queue();
+                $queued = (new UnloggedChanges($this->shop, $this->views))->queue();
             }
             $this->slices->begin();
             $this->updateViews(withPostponed: $isScheduled);

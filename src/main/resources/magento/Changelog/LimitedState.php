@@ -2,7 +2,7 @@
 
 declare(strict_types=1);
 
-namespace IndexerCoordinator\Cron\Slice;
+namespace IndexerCoordinator\Cron\Changelog;
 
 use Closure;
 use Magento\Framework\Mview\View\StateInterface;

@@ -2,9 +2,7 @@
 
 declare(strict_types=1);
 
-namespace IndexerCoordinator\Cron\Slice;
-
-use IndexerCoordinator\Cron\Changelog\VersionSet;
+namespace IndexerCoordinator\Cron\Changelog;
 
 /** The part of a view's backlog that one update indexes. */
 final class Slice

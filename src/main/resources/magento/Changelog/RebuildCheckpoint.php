@@ -2,10 +2,8 @@
 
 declare(strict_types=1);
 
-namespace IndexerCoordinator\Cron\Rebuild;
+namespace IndexerCoordinator\Cron\Changelog;
 
-use IndexerCoordinator\Cron\Changelog\ChangelogTable;
-use IndexerCoordinator\Cron\Changelog\VersionSet;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
 

@@ -2,11 +2,11 @@
 
 declare(strict_types=1);
 
-namespace IndexerCoordinator\Cron\Rebuild;
+namespace IndexerCoordinator\Cron\View;
 
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Shop\Shop;
-use IndexerCoordinator\Cron\View\ViewDependencies;
 
 /** Acknowledges the changelog rows that successful rebuilds have covered, and lets their dependents catch up. */
 final class CompletedRebuilds

@@ -2,7 +2,7 @@
 
 declare(strict_types=1);
 
-namespace IndexerCoordinator\Cron\Rebuild;
+namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Shop\Shop;
 

@@ -2,11 +2,13 @@
 
 declare(strict_types=1);
 
-namespace IndexerCoordinator\Cron\Shop;
+namespace IndexerCoordinator\Cron\View;
 
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
 use IndexerCoordinator\Cron\Extension\ExtensionJobs;
 use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\CatalogCaches;
+use IndexerCoordinator\Cron\Shop\Shop;
 
 /** Stores facts that only Magento knows in its database, where all nodes read them without starting PHP. */
 final class ShopReport
