@@ -5,7 +5,9 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron;
 
 use IndexerCoordinator\Cron\Rebuild\InvalidIndexes;
+use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
 
-// Rebuilds those of the given indexers that Magento reports as invalid. Arguments: INDEXER...
-Shop::run(static fn (Shop $shop): bool => (new InvalidIndexes($shop))->rebuild(array_slice($_SERVER['argv'], 1)));
+// Rebuilds the next of the given indexers that Magento reports as invalid. Arguments: INDEXER... [--state=...]
+Pass::run(static fn (Shop $shop, array $state): Pass|bool
+    => (new InvalidIndexes($shop))->rebuildNext(array_slice($_SERVER['argv'], 1), $state));

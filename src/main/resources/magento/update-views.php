@@ -4,22 +4,21 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron;
 
+use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\RunState;
 use IndexerCoordinator\Cron\View\BacklogLimits;
-use IndexerCoordinator\Cron\View\ShopReport;
-use IndexerCoordinator\Cron\View\ViewsRun;
+use IndexerCoordinator\Cron\View\ViewsPass;
 
-// Updates the indexer views. Arguments: [--views-only] [INDEXER=BACKLOG_LIMIT]...
-Shop::run(static function (Shop $shop): bool {
+// One pass over the indexer views. Arguments: [--views-only] [--after-crash] [INDEXER=BACKLOG_LIMIT]... [--state=...]
+Pass::run(static function (Shop $shop, array $given): Pass|bool {
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];
     foreach (preg_grep('/=\d+$/', $arguments) ?: [] as $argument) {
         [$indexer, $limit] = explode('=', $argument);
         $limits[$indexer] = (int) $limit;
     }
-    $scheduled = !in_array('--views-only', $arguments, true);
-    if ($scheduled) {
-        (new ShopReport($shop))->publish();
-    }
-    return (new ViewsRun($shop, new BacklogLimits($shop, $limits), $scheduled))->run();
+    $state = new RunState($given);
+    return (new ViewsPass($shop, $state, scheduled: !in_array('--views-only', $arguments, true)))
+        ->run(new BacklogLimits($shop, $limits, $state), followsCrash: in_array('--after-crash', $arguments, true));
 });

@@ -78,6 +78,7 @@ final class Application
             'EngineResolverInterface' => new Stub(getCurrentSearchEngine: Storage::setting('engine') ?: 'opensearch'),
             'IndexBuilder' => $this->indexing->rules,
             'ReindexRuleGroupWebsite' => $this->indexing->ruleGroups,
+            'Index' => $this->indexing->searchIndex,
             'Elasticsearch' => $this->search,
             'IndexNameResolver' => new Stub(getIndexNameForAlias: fn ($store, $type) => "{$type}_$store"),
             'Full' => new Stub(rebuildStoreIndex: fn ($store, $ids) => yield from array_fill_keys($ids, 'red blue')),
@@ -93,7 +94,7 @@ final class Application
                 (Storage::setting("day-$store") ?: '2030-01-01') . ' UTC'
             )),
             'Manager' => new Stub(isEnabled: fn ($module) => $module === Storage::setting('module')),
-            'Collection' => new Stub(addFieldToFilter: [
+            'Collection' => new Stub(setStoreId: self::categories(...), addFieldToFilter: [
                 4 => new Stub(setProductsFilter: null, getMatchingProductIds: [1 => [1 => true, 2 => false]]),
             ]),
             'SelectBuilder' => new Stub(execute: fn ($stock) => new Stub(where: fn ($condition, $ids) => "
@@ -127,6 +128,16 @@ final class Application
             'Schedule' => new Schedule(),
             'Jobs' => $this->jobs($arguments['processor'] ?? null),
         };
+    }
+
+    /** The collection has only the categories below 1,000. */
+    private static function categories(int $store): Stub
+    {
+        Storage::trace("read categories of store $store");
+        $row = fn ($id) => ['entity_id' => "$id", 'name' => "listed-$id"];
+        return new Stub(addIdFilter: fn ($ids) => new Stub(
+            addAttributeToSelect: new Stub(getData: array_map($row, array_filter($ids, fn ($id) => $id < 1000)))
+        ));
     }
 
     private static function walkerOf(string $view): string

@@ -53,7 +53,7 @@ final class Cache
         if (--$this->depth === 0 && $this->tags) {
             $this->storage->fault('purge');
             Storage::trace('PURGE');
-            array_map(fn ($tag) => Storage::trace("purge $tag"), $this->tags);
+            array_map(fn ($tag) => Storage::trace("purge $tag"), Extensions::unsentTags($this->tags));
             $this->tags = [];
         }
     }

@@ -8,6 +8,7 @@ use Magento\Catalog\Model\CategoryRepository;
 use Magento\Catalog\Model\ProductCategoryList;
 use Magento\CatalogRule\Model\Indexer\IndexBuilder;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch;
+use Magento\Elasticsearch\Model\ResourceModel\Index;
 
 /** The indexers and their views. The price index is in a dimension table. */
 final class Indexing
@@ -36,6 +37,7 @@ final class Indexing
     private array $states = [];
     public readonly ProductCategoryList $categories;
     public readonly CategoryRepository $categoryTree;
+    public readonly Index $searchIndex;
     public readonly Stub $ruleGroups;
     public readonly IndexBuilder $rules;
 
@@ -45,6 +47,10 @@ final class Indexing
         $this->categories = new class () extends ProductCategoryList {
         };
         $this->categoryTree = new CategoryRepository();
+        $this->searchIndex = Storage::setting('search-index') === ''
+            ? new Index($this->categoryTree)
+            : new class ($this->categoryTree) extends Index {
+            };
         $this->ruleGroups = new Stub(execute: function () use ($storage): void {
             $storage->fault('rule-groups');
             Storage::trace('refill rule groups');
@@ -120,7 +126,7 @@ final class Indexing
                 $this->search->write(1);
             }
             Storage::trace("rebuild $id");
-            $this->cache->register(["all_$id"]);
+            $this->cache->register(["all_$id", ...array_filter([Storage::setting('tag-of-rebuilds')])]);
             $status = Storage::setting("invalidated-$id") === '' ? 'valid' : 'invalid';
         } finally {
             $this->storage->query('ROLLBACK');
@@ -189,8 +195,11 @@ final class Indexing
     private function index(string $view, int $entity): void
     {
         Storage::trace("index $view $entity");
-        if (Storage::setting('loads-categories') !== '') {
-            $this->categoryTree->load($view);
+        if ($view === self::SEARCH && Storage::setting('categories-of-search') !== '') {
+            Storage::trace('categories ' . $this->searchIndex->names(Storage::setting('categories-of-search')));
+        }
+        if ($view === self::SEARCH && Extensions::label($entity) !== null) {
+            Storage::trace("label $entity " . Extensions::label($entity));
         }
         if ($view === 'catalogrule_product' && $this->categories->of($entity) !== '') {
             Storage::trace("rules of {$this->categories->of($entity)}");

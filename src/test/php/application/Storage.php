@@ -27,6 +27,9 @@ final class Storage
      */
     public function query(string $sql, array $values = []): array
     {
+        if (self::setting('traced-statement') !== '' && str_contains($sql, self::setting('traced-statement'))) {
+            self::trace('statement');
+        }
         $statement = $this->database->prepare($sql);
         $statement->execute($values);
         return $statement->fetchAll(PDO::FETCH_COLUMN);

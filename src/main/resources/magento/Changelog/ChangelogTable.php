@@ -14,6 +14,9 @@ final class ChangelogTable
     private const READ_BATCH = 50000;
     private const WRITE_BATCH = 500;
 
+    /** The time of the lookups that read a whole backlog, because a changelog has no index on its entities. */
+    public static float $scanSeconds = 0.0;
+
     public readonly string $name;
     private string $column;
     private OwnRows $ownRows;
@@ -42,17 +45,23 @@ final class ChangelogTable
      */
     public function entities(int $after, int $upTo = PHP_INT_MAX, int $except = 0, int $limit = PHP_INT_MAX): array
     {
-        return $this->database->ids(
-            "SELECT DISTINCT $this->column FROM {{$this->name}}"
-                . " WHERE version_id > $after AND version_id <= $upTo AND version_id <> $except LIMIT $limit"
-        );
+        $sql = "SELECT DISTINCT $this->column FROM {{$this->name}}"
+            . " WHERE version_id > $after AND version_id <= $upTo AND version_id <> $except LIMIT $limit";
+        return self::scan(fn (): array => $this->database->ids($sql));
     }
 
-    /** The number of entities in the rows after a version. */
-    public function count(int $after): int
+    /** The number of entities in the rows after a version. It stops reading at the limit. */
+    public function count(int $after, int $except = 0, int $limit = PHP_INT_MAX): int
     {
-        $sql = "SELECT COUNT(DISTINCT $this->column) FROM {{$this->name}} WHERE version_id > $after";
-        return $this->database->ids($sql)[0];
+        $rows = "{{$this->name}} WHERE version_id > $after AND version_id <> $except";
+        return $this->database->ids($limit === PHP_INT_MAX
+            ? "SELECT COUNT(DISTINCT $this->column) FROM $rows"
+            : "SELECT COUNT(*) FROM (SELECT DISTINCT $this->column FROM $rows LIMIT $limit) AS found")[0];
+    }
+
+    public function exceeds(int $entities, int $after, int $except = 0): bool
+    {
+        return $this->count($after, $except, $entities + 1) > $entities;
     }
 
     /**
@@ -68,7 +77,7 @@ final class ChangelogTable
         }
         $sql = "SELECT DISTINCT $this->column FROM {{$this->name}}"
             . " WHERE version_id > $after AND version_id <> $except AND $this->column IN (?)";
-        return $entities ? $this->database->ids($sql, $entities) : [];
+        return $entities ? self::scan(fn (): array => $this->database->ids($sql, $entities)) : [];
     }
 
     /** @param list<int> $entities the slice has those of them that have a row after the version */
@@ -76,12 +85,13 @@ final class ChangelogTable
     {
         [$found, $versions] = [[], new VersionSet()];
         do {
-            $rows = $this->page("version_id > $after AND $this->column IN (?)", 'ASC', self::READ_BATCH, $entities);
+            $condition = "version_id > $after AND $this->column IN (?)";
+            $rows = self::scan(fn (): array => $this->page($condition, 'ASC', self::READ_BATCH, $entities));
             array_map($versions->append(...), array_keys($rows));
-            $found += array_flip($rows);
+            $found += array_flip(array_unique($rows));
             $after = array_key_last($rows);
         } while (count($rows) === self::READ_BATCH);
-        return new Slice(array_keys($found), $versions);
+        return new Slice(array_keys($found), $versions, array_values($found));
     }
 
     /** @return list<int> the entities of the first rows after a version */
@@ -176,6 +186,18 @@ final class ChangelogTable
     }
 
     /**
+     * @param callable(): array<int> $query
+     * @return array<int>
+     */
+    private static function scan(callable $query): array
+    {
+        $started = microtime(true);
+        $result = $query();
+        self::$scanSeconds += microtime(true) - $started;
+        return $result;
+    }
+
+    /**
      * @param callable(?int): string $condition selects the rows that follow the last version read, if there is one
      * @return list<int>
      */
@@ -183,7 +205,8 @@ final class ChangelogTable
     {
         [$found, $last] = [[], null];
         // An entity can have any number of rows.
-        for ($size = $count; count($found) < $count; $size = min(4 * $size, self::READ_BATCH)) {
+        for ($size = $count; count($found) < $count; $size *= 4) {
+            $size = min($size, self::READ_BATCH);
             $rows = $this->page($condition($last), $order, $size);
             $found += array_flip($rows);
             $last = array_key_last($rows);

@@ -8,7 +8,7 @@ use IndexerCoordinator\Cron\Shop\Database;
 
 /**
  * Remembers where we have queued many rows in a changelog, so that they do not hide the shop's changes before them.
- * It affects only the order of the work, so an entry may be lost, or may include a row of the shop.
+ * An entry may be lost, or may include a row that the shop has written at the same moment.
  */
 final class OwnRows
 {
@@ -17,6 +17,8 @@ final class OwnRows
     /** By then, slices have taken the changes that an older range would hide. */
     private const MAX_RANGES = 10;
 
+    /** @var list<array{int, int}> all ranges of this process */
+    private array $written = [];
     private string $flag;
 
     public function __construct(private Database $database, string $changelog)
@@ -27,11 +29,12 @@ final class OwnRows
     /** @param callable(): void $write appends that many rows */
     public function write(ChangelogTable $log, int $rows, callable $write): void
     {
-        $before = $rows < self::MIN_ROWS ? null : $log->head();
+        $before = $log->head();
         $write();
-        if ($before !== null) {
-            $ranges = [...$this->ranges(), [$before + 1, $log->head()]];
-            $this->database->setFlag($this->flag, ['ranges' => array_slice($ranges, -self::MAX_RANGES)]);
+        $this->written[] = $range = [$before + 1, $log->head()];
+        if ($rows >= self::MIN_ROWS) {
+            $ranges = array_slice([...$this->ranges(), $range], -self::MAX_RANGES);
+            $this->database->setFlag($this->flag, ['ranges' => $ranges]);
         }
     }
 
@@ -39,7 +42,7 @@ final class OwnRows
     public function exclusion(): string
     {
         $outside = fn (array $range): string => vsprintf('version_id NOT BETWEEN %d AND %d', $range);
-        return implode(' AND ', ['TRUE', ...array_map($outside, $this->ranges())]);
+        return implode(' AND ', ['TRUE', ...array_map($outside, [...$this->ranges(), ...$this->written])]);
     }
 
     /** @return list<array{int, int}> */

@@ -10,8 +10,12 @@ final class Slice
     /**
      * @param list<int> $entities
      * @param VersionSet $rows their rows, as committed before the update
+     * @param list<int> $firstRows the lowest version of each entity
      */
-    public function __construct(public readonly array $entities, public readonly VersionSet $rows)
-    {
+    public function __construct(
+        public readonly array $entities,
+        public readonly VersionSet $rows,
+        public readonly array $firstRows = []
+    ) {
     }
 }

@@ -17,11 +17,12 @@ use Magento\Framework\Mview\ViewInterface;
  */
 final class ViewQueue
 {
+    /** The entities of further ranges count as requeued until the view has caught up. */
+    private const MAX_REQUEUED_RANGES = 200;
+
     public readonly string $id;
     public readonly ChangelogTable $log;
     public readonly ViewRecord $record;
-    /** @var list<int> the pending entities that this run has counted as requeued */
-    private array $requeued = [];
 
     public function __construct(Database $database, public readonly ViewInterface $view)
     {
@@ -55,8 +56,7 @@ final class ViewQueue
     public function requeue(array $entities): void
     {
         // Rows up to the view's version do not count as pending, because a rebuild may have covered them.
-        $this->countAsRequeued($entities, $this->reloadVersion());
-        $this->log->append($entities);
+        $this->countAsRequeued($entities, $this->reloadVersion(), fn () => $this->log->append($entities));
     }
 
     /** Makes the unprocessed rows up to the view's version pending again, and returns the number of their entities. */
@@ -67,8 +67,7 @@ final class ViewQueue
             return 0;
         }
         $late = $this->unprocessed($version);
-        $this->countAsRequeued($late, $version);
-        $this->log->moveToEnd($rows);
+        $this->countAsRequeued($late, $version, fn () => $this->log->moveToEnd($rows));
         return count($late);
     }
 
@@ -81,16 +80,19 @@ final class ViewQueue
     /** Removes the rows of an update that has indexed all pending changes. */
     public function acknowledgeAll(VersionSet $rows, int $version): void
     {
-        [$this->record->requeued, $this->requeued] = [0, []];
+        $this->record->requeued = 0;
         $this->acknowledge($rows, $version);
     }
 
     /** Removes the rows of a slice, wherever they are. The other rows keep their versions. */
     public function acknowledgeSlice(Slice $slice, int $version): void
     {
-        $pending = Ids::without($this->requeued, $slice->entities);
-        $this->record->requeued = max(0, $this->record->requeued - count($this->requeued) + count($pending));
-        $this->requeued = $pending;
+        // An entity was counted as requeued if we have written the first of its pending rows.
+        $ranges = $this->record->requeuedRows;
+        $requeued = array_filter($slice->firstRows, (new VersionSet($ranges))->contains(...));
+        $this->record->requeued = max(0, $this->record->requeued - count($requeued));
+        $isPending = fn (array $range): bool => $range[1] > $version;
+        $this->record->requeuedRows = array_values(array_filter($ranges, $isPending));
         $this->remove($slice->rows, $version, below: PHP_INT_MAX);
     }
 
@@ -120,11 +122,16 @@ final class ViewQueue
      *
      * @param list<int> $entities
      */
-    private function countAsRequeued(array $entities, int $version): void
+    private function countAsRequeued(array $entities, int $version, callable $write): void
     {
-        $added = Ids::without($entities, $this->log->among($entities, $version));
-        $this->requeued = [...$this->requeued, ...$added];
-        $this->record->requeued += count($added);
+        $added = count(Ids::without($entities, $this->log->among($entities, $version)));
+        $this->record->requeued += $added;
         $this->record->save();
+        $before = $this->log->head();
+        $write();
+        if ($added > 0 && count($this->record->requeuedRows) < self::MAX_REQUEUED_RANGES) {
+            $this->record->requeuedRows[] = [$before + 1, $this->log->head(), 1];
+            $this->record->save();
+        }
     }
 }

@@ -13,6 +13,8 @@ final class ViewRecord
     public int $processed;
     /** How many of the pending entities were queued by us, rather than by a change in the shop. */
     public int $requeued = 0;
+    /** @var list<array{int, int, int}> the ranges of versions in which we have queued them */
+    public array $requeuedRows = [];
     /** @var list<int>|null entities that were indexed while a source was behind; null if there are too many to list */
     public ?array $outdated = [];
     /** The view's row in mview_state, as our last update left it. */
@@ -67,6 +69,10 @@ final class ViewRecord
     /** @return array<string, mixed> the fields that are stored only if they are set */
     private function optional(): array
     {
-        return ['soldOutSince' => $this->soldOutSince, 'ignoresWalker' => $this->ignoresWalker];
+        return [
+            'soldOutSince' => $this->soldOutSince,
+            'ignoresWalker' => $this->ignoresWalker,
+            'requeuedRows' => $this->requeued > 0 ? $this->requeuedRows : null,
+        ];
     }
 }

@@ -10,6 +10,7 @@ use IndexerCoordinator\Cron\Purge\CachePurger;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 use Magento\Indexer\Model\Processor;
@@ -22,54 +23,67 @@ final class InvalidIndexes
     {
     }
 
-    /** @param list<string> $ids */
-    public function rebuild(array $ids): bool
+    /**
+     * Rebuilds at most one index, because Magento's job ends with a purge. Returns the next pass, or the run's success.
+     *
+     * @param list<string> $ids
+     * @param array<string, bool> $results by indexer that an earlier pass has handled, whether that succeeded
+     */
+    public function rebuildNext(array $ids, array $results): Pass|bool
     {
         $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
-        $failed = [];
         $enabled = array_intersect(array_keys($this->shop->indexers()), $ids);
-        foreach ($enabled as $id) {
+        $isUsed = false;
+        foreach (array_diff($enabled, array_keys($results)) as $id) {
             $sources = array_intersect($dependencies->getIndexerIdsToRunBefore($id), $enabled);
-            if (array_intersect($sources, $failed)) {
+            if (array_intersect($sources, array_keys($results, false, true))) {
                 echo "$id: skipped, because an index that it reads could not be built\n";
-                $failed[] = $id;
+                $results[$id] = false;
                 continue;
             }
             try {
-                $this->rebuildIfInvalid($id, $sources);
+                $isInvalid = $this->isInvalid($id);
+                if ($isInvalid && $isUsed) {
+                    return new Pass($results, followsProgress: true);
+                }
+                if ($isInvalid && !$this->defers($id, $sources)) {
+                    $isUsed = true;
+                    $this->rebuild($id);
+                }
+                $results[$id] = true;
             } catch (Throwable $error) {
                 $this->shop->report($id, $error);
                 (new CachePurger($this->shop))->purge();
-                $failed[] = $id;
+                $results[$id] = false;
             }
         }
-        return !$failed;
+        return !in_array(false, $results, true);
     }
 
-    /** @param array<string> $sources */
-    private function rebuildIfInvalid(string $id, array $sources): void
+    /** Magento marks an index valid before it purges. After a crash in between, only a rebuild yields the tags. */
+    private function isInvalid(string $id): bool
     {
-        // Magento marks an index valid before it purges. After a crash in between, only a rebuild yields the tags.
-        $unpurged = "unpurged_$id";
-        if ($this->shop->database->flag($unpurged)) {
+        if ($this->shop->database->flag("unpurged_$id")) {
             $this->shop->invalidate($id);
         }
-        if (!$this->shop->indexer($id)->isInvalid() || $this->defers($id, $sources)) {
-            return;
-        }
+        return $this->shop->indexer($id)->isInvalid();
+    }
+
+    private function rebuild(string $id): void
+    {
         $started = time();
         SearchWrites::check($this->shop);
         if ($id === 'catalogsearch_fulltext') {
             (new RejectedProducts($this->shop))->forgetOverflow();
         }
-        $this->shop->database->setFlag($unpurged, ['since' => $started]);
+        $this->shop->database->setFlag("unpurged_$id", ['since' => $started]);
         RebuildCheckpoint::record($this->shop, [$id]);
         $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
         $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
         $rulePrices = $this->rememberRulePrices($id);
         $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
         $rulePrices?->queueDifferences();
-        $this->shop->database->setFlag($unpurged, []);
+        $this->shop->database->setFlag("unpurged_$id", []);
 
         $indexer = $this->shop->indexer($id);
         if ($indexer->isValid()) {

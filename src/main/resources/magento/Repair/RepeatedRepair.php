@@ -11,7 +11,7 @@ use IndexerCoordinator\Cron\Shop\Shop;
 
 /**
  * Repairs products whose saving process may not have finished: at once, and again in the next two scheduled runs,
- * which spans at least a minute.
+ * which spans at least a minute. The record has the products since the last scheduled run ("ids") and before it.
  */
 final class RepeatedRepair
 {
@@ -35,24 +35,23 @@ final class RepeatedRepair
         if (!$products) {
             return;
         }
-        $record = new RepairRecord($this->shop->database, $this->flag);
-        $record->recent = Ids::distinct([...$record->recent, ...$products]);
-        $record->earlier = Ids::without($record->earlier, $products);
-        if (count($record->recent) + count($record->earlier) > Database::MAX_STORED_IDS) {
+        $stored = $this->shop->database->flag($this->flag);
+        $recent = Ids::distinct([...$stored['ids'] ?? [], ...$products]);
+        $earlier = Ids::without($stored['earlier'] ?? [], $products);
+        if (count($recent) + count($earlier) > Database::MAX_STORED_IDS) {
             (new RequiredRebuilds($this->shop))->add($this->indexers, 'the stock of too many products was saved');
-            $record->recent = $record->earlier = $products = [];
+            $recent = $earlier = $products = [];
         }
-        $record->save();
+        $this->shop->database->setFlag($this->flag, array_filter(['ids' => $recent, 'earlier' => $earlier]));
         array_map($this->repair, array_chunk($products, self::BATCH));
     }
 
     public function repeat(): void
     {
-        $record = new RepairRecord($this->shop->database, $this->flag);
-        if ($products = Ids::distinct([...$record->recent, ...$record->earlier])) {
+        $stored = $this->shop->database->flag($this->flag) + ['ids' => [], 'earlier' => []];
+        if ($products = Ids::distinct([...$stored['ids'], ...$stored['earlier']])) {
             array_map($this->repair, array_chunk($products, self::BATCH));
-            [$record->earlier, $record->recent] = [$record->recent, []];
-            $record->save();
+            $this->shop->database->setFlag($this->flag, array_filter(['earlier' => $stored['ids']]));
         }
     }
 }

@@ -9,7 +9,6 @@ use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
-use Throwable;
 
 /** Queues the changes that no trigger writes to the changelogs. */
 final class UnloggedChanges
@@ -23,11 +22,11 @@ final class UnloggedChanges
         $this->links = new RemovedLinks($shop->database);
     }
 
-    /** Returns whether it succeeded. The next run repeats a search that has failed. */
-    public function queue(): bool
+    /** @return array<string, callable(): void> by subject. Each may fail without affecting the others. */
+    public function searches(): array
     {
         $now = $this->shop->now();
-        $searches = [
+        return [
             'imports' => fn () => (new Imports($this->shop->database, $now))->find($this->imported(...)),
             'product links' => fn () => $this->links
                 ->find($now, $this->relinked(...), $this->views->isDeletionPending(...)),
@@ -36,16 +35,6 @@ final class UnloggedChanges
             'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
             'required rebuilds' => fn () => (new RequiredRebuilds($this->shop))->invalidateResumed(),
         ];
-        $succeeded = true;
-        foreach ($searches as $subject => $search) {
-            try {
-                $search();
-            } catch (Throwable $error) {
-                $this->shop->report($subject, $error);
-                $succeeded = false;
-            }
-        }
-        return $succeeded;
     }
 
     private function imported(ImportedProducts $products): void

@@ -17,13 +17,12 @@ use ReflectionProperty;
  */
 final class CatalogCaches
 {
-    private const CATEGORIES = 'Magento\Catalog\Model\CategoryRepository';
     private const RULE_PLUGINS = 'Magento\CatalogRuleConfigurable\Plugin\CatalogRule\Model';
     private const SINCE_2_4_7 = 'Magento\Inventory\Model\GetStockItemData\IsProductAssignedToStockCacheStorage';
 
     /** By class, the properties that hold such data. */
     private const CACHES = [
-        self::CATEGORIES => ['instances'],
+        'Magento\Catalog\Model\CategoryRepository' => ['instances'],
         'Magento\Catalog\Model\ProductCategoryList' => ['categoryIdList'],
         'Magento\Catalog\Model\ProductRepository' => ['instances', 'instancesById'],
         'Magento\CatalogInventory\Model\StockRegistryStorage' => ['stockItems', 'stockStatuses'],
@@ -37,32 +36,14 @@ final class CatalogCaches
         'Magento\InventoryConfiguration\Model\LegacyStockItem\CacheStorage' => ['cachedItems'],
     ];
 
-    /** @var array<mixed> the categories that the search view has loaded */
-    private static array $categoriesOfSearch = [];
-
     public static function clear(ObjectManagerInterface $objects): void
     {
+        // Asking the object manager for a class would create it, even if its module is disabled.
+        $existing = (fn (): array => $this->_sharedInstances)->call($objects);
         foreach (self::CACHES as $class => $properties) {
-            foreach (self::instances($objects, $class) as $cache) {
+            foreach (array_filter($existing, fn (mixed $object): bool => $object instanceof $class) as $cache) {
                 self::reset($cache, $class, $properties);
             }
-        }
-    }
-
-    /**
-     * Runs an update of the search view with the categories that its earlier slices have loaded. Loading them again
-     * can take as long as the rest of a slice. Search reads only their names, which no rename updates anyway.
-     */
-    public static function keepCategories(ObjectManagerInterface $objects, callable $update): void
-    {
-        $exists = property_exists(self::CATEGORIES, 'instances');
-        $property = $exists ? new ReflectionProperty(self::CATEGORIES, 'instances') : null;
-        foreach (self::instances($objects, self::CATEGORIES) as $repository) {
-            $property?->setValue($repository, self::$categoriesOfSearch);
-        }
-        $update();
-        foreach (self::instances($objects, self::CATEGORIES) as $repository) {
-            self::$categoriesOfSearch = $property?->getValue($repository) ?? [];
         }
     }
 
@@ -80,17 +61,6 @@ final class CatalogCaches
             }
         }
         return $unclearable;
-    }
-
-    /**
-     * Asking the object manager for the class would create it, even if its module is disabled.
-     *
-     * @return array<object>
-     */
-    private static function instances(ObjectManagerInterface $objects, string $class): array
-    {
-        $existing = (fn (): array => $this->_sharedInstances)->call($objects);
-        return array_filter($existing, fn (mixed $object): bool => $object instanceof $class);
     }
 
     /** @param list<string> $properties */

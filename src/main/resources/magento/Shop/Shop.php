@@ -39,21 +39,10 @@ final class Shop
     /**
      * Starts Magento, runs a task and exits.
      *
-     * @param callable(self): bool $task returns whether it succeeded
+     * @param callable(self): (bool|int) $task returns whether it succeeded, or an exit code
      */
     public static function run(callable $task): never
     {
-        set_error_handler([new ErrorHandler(), 'handler']);
-        $parameters = ['MAGE_RUN_CODE' => 'admin', 'custom_entry_point' => true] + $_SERVER;
-        $objects = Bootstrap::create(BP, $parameters)->getObjectManager();
-        if (!$objects->get(DeploymentConfig::class)->get('cron/enabled', 1)) {
-            echo "Cron is disabled.\n";
-            exit(0);
-        }
-        $objects->get(State::class)->setAreaCode('crontab');
-        $objects->configure($objects->get(ConfigLoaderInterface::class)->load('crontab'));
-        $objects->get(AreaList::class)->getArea('crontab')->load('translate');
-
         // An extension that calls exit must not look like a success. Forked workers exit normally.
         $unfinished = getmypid();
         register_shutdown_function(static function () use (&$unfinished): void {
@@ -63,9 +52,20 @@ final class Shop
                 register_shutdown_function(static fn () => exit(255));
             }
         });
-        $succeeded = $task(new self($objects));
+        set_error_handler([new ErrorHandler(), 'handler']);
+        $parameters = ['MAGE_RUN_CODE' => 'admin', 'custom_entry_point' => true] + $_SERVER;
+        $objects = Bootstrap::create(BP, $parameters)->getObjectManager();
+        if (!$objects->get(DeploymentConfig::class)->get('cron/enabled', 1)) {
+            echo "Cron is disabled.\n";
+            $unfinished = null;
+            exit(0);
+        }
+        $objects->get(State::class)->setAreaCode('crontab');
+        $objects->configure($objects->get(ConfigLoaderInterface::class)->load('crontab'));
+        $objects->get(AreaList::class)->getArea('crontab')->load('translate');
+        $result = $task(new self($objects));
         $unfinished = null;
-        exit($succeeded ? 0 : 1);
+        exit(is_int($result) ? $result : (int) !$result);
     }
 
     /** @return array<string, array<string, mixed>> the enabled indexers by id, in execution order */
@@ -157,9 +157,8 @@ final class Shop
      * Calls a job as crontab.xml declares it, so that preferences and plugins apply.
      *
      * @param array<string, object> $arguments replace constructor arguments of the job's class
-     * @param bool $keepsCategories see CatalogCaches::keepCategories()
      */
-    public function runJob(string $code, int $scheduledAt, array $arguments = [], bool $keepsCategories = false): void
+    public function runJob(string $code, int $scheduledAt, array $arguments = []): void
     {
         $job = $this->jobs()[$code] ?? [];
         if (!isset($job['instance'], $job['method'])) {
@@ -172,9 +171,8 @@ final class Shop
             ->setExecutedAt(gmdate('Y-m-d H:i:s'));
         $this->objects->get(Events::class)->dispatch('cron_job_run', ['job_name' => "cron/index/$code"]);
         CatalogCaches::clear($this->objects);
-        $call = fn () => $this->objects->create($job['instance'], $arguments)->{$job['method']}($schedule);
         try {
-            $keepsCategories ? CatalogCaches::keepCategories($this->objects, $call) : $call();
+            $this->objects->create($job['instance'], $arguments)->{$job['method']}($schedule);
         } catch (Throwable $error) {
             $this->database->rollBack();
             throw $error;

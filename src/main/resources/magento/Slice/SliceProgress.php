@@ -4,44 +4,55 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Slice;
 
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 /** Reports each slice in the run's output, and stores what remains for the nodes (SliceProgress.java). */
 final class SliceProgress
 {
     private const FLAG = 'progress';
-    /** Lets the node stop the run for a deployment before the next slice begins. */
-    private const PAUSE_MICROSECONDS = 100000;
+    /** Counting a backlog reads all of it, so it is estimated for this many seconds. */
+    private const COUNT_INTERVAL = 60;
 
-    public int $slices = 0;
-    /** @var array<string, float> by view, the seconds per entity */
-    private array $pace = [];
-
-    public function __construct(private Shop $shop)
+    public function __construct(private Shop $shop, private RunState $state)
     {
     }
 
-    /**
-     * @param array<string, int> $indexed by view, the entities in this slice
-     * @param array<string, int> $remaining by view; empty after the run's last slice
-     * @param bool $showsSpeed whether the slice was large enough for that
-     */
-    public function report(array $indexed, float $seconds, array $remaining, bool $showsSpeed): void
+    /** @param array<string, int> $indexed by view, the entities in a slice of the usual size */
+    public function advance(array $indexed, float $seconds): void
     {
-        $line = sprintf('slice %d: %d indexed in %.1f s', ++$this->slices, max([0, ...$indexed]), $seconds);
-        foreach ($showsSpeed ? array_filter($indexed) : [] as $view => $count) {
-            $this->pace[$view] = $seconds / $count;
+        foreach (array_filter($indexed) as $view => $count) {
+            $this->state->pace[$view] = round($seconds / $count, 5);
+            if (isset($this->state->counts[$view])) {
+                $this->state->counts[$view] -= $count;
+            }
+        }
+    }
+
+    /** @param array<string, ViewQueue> $unfinished empty after the run's last slice */
+    public function report(int $indexed, float $seconds, array $unfinished): void
+    {
+        $state = $this->state;
+        if ($this->shop->now() - $state->countedAt >= self::COUNT_INTERVAL) {
+            [$state->countedAt, $state->counts] = [$this->shop->now(), []];
         }
         $views = $counts = [];
-        foreach ($remaining as $view => $count) {
-            $estimate = isset($this->pace[$view]) ? (int) ceil($count * $this->pace[$view]) : null;
+        foreach (array_filter(array_map($this->remaining(...), $unfinished)) as $view => $count) {
+            $estimate = isset($state->pace[$view]) ? (int) ceil($count * $state->pace[$view]) : null;
             $views[$view] = ['remaining' => $count, 'seconds' => $estimate];
             $counts[] = "$view $count";
         }
-        $record = ['time' => $this->shop->now(), 'views' => $views];
-        $this->shop->database->setFlag(self::FLAG, $views ? $record : []);
-        // The node reads this line (ViewTracker.java).
-        echo $line, $counts ? '; remaining: ' . implode(', ', $counts) : '', "\n";
-        usleep($counts ? self::PAUSE_MICROSECONDS : 0);
+        $this->shop->database->setFlag(self::FLAG, $views ? ['time' => $this->shop->now(), 'views' => $views] : []);
+        printf('slice %d: %d indexed in %.1f s', ++$state->slices, $indexed, $seconds);
+        echo $counts ? '; remaining: ' . implode(', ', $counts) : '', "\n";
+    }
+
+    public function remaining(ViewQueue $queue): int
+    {
+        $version = $queue->reloadVersion();
+        $atLeast = $queue->log->count($version, limit: SliceSize::FIRST);
+        return $atLeast < SliceSize::FIRST
+            ? $atLeast
+            : max($atLeast, $this->state->counts[$queue->id] ??= $queue->log->count($version));
     }
 }

@@ -4,48 +4,39 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Slice;
 
-/**
- * Chooses the number of products in a slice from the time that the earlier ones took. Small slices let a new change
- * wait less, but each slice has a fixed cost. The first two slices and every tenth are tiny, and measure that cost.
- */
+/** Chooses the number of products in a slice. Small slices let a new change wait less, but each has a fixed cost. */
 final class SliceSize
 {
-    private const TINY = 20;
+    public const FIRST = 500;
+    private const MIN = 20;
     private const MAX = 20000;
-    private const MAX_GROWTH = 10;
-    private const TINY_INTERVAL = 10;
-    /** A new change waits for up to two slices. */
-    private const SECONDS = 4.0;
-    /** A slice takes at least this many times its fixed cost. */
-    private const COST_FACTOR = 3;
+    private const MAX_GROWTH = 4;
+    private const MAX_SECONDS = 30;
+    /** A new size aims at this much work for each second of fixed cost, which is safely under a third of the pass. */
+    private const WORK_PER_COST = 2.5;
 
-    /** The size of the slices that are not tiny. */
-    public int $usual = self::TINY * self::MAX_GROWTH;
-    private int $number = 1;
-    /** @var list<float> the seconds of the last two tiny slices. One of them may have waited for a lock. */
-    private array $tiny = [];
-
-    public function next(): int
+    /** Magento's own fixed cost shows only in a slice that is much smaller than the one before. */
+    public static function observe(RunState $state, int $entities, float $seconds): void
     {
-        return $this->isTiny() ? self::TINY : $this->usual;
-    }
-
-    public function isTiny(): bool
-    {
-        return $this->number <= 2 || $this->number % self::TINY_INTERVAL === 0;
-    }
-
-    /** @param float $seconds the time that the current slice has taken */
-    public function adapt(float $seconds): void
-    {
-        if ($this->isTiny()) {
-            $this->tiny = array_slice([...$this->tiny, $seconds], -2);
-        } else {
-            $fixed = min([...$this->tiny, 0.9 * $seconds]);
-            $available = max(self::SECONDS, self::COST_FACTOR * $fixed) - $fixed;
-            $factor = min(self::MAX_GROWTH, fdiv($available, $seconds - $fixed));
-            $this->usual = (int) max(self::TINY, min(self::MAX, $factor * $this->usual));
+        [$before, $secondsBefore] = $state->lastSlice;
+        if ($before > 1.5 * $entities) {
+            $state->derivedCost = $seconds - $entities * max(0, $secondsBefore - $seconds) / ($before - $entities);
         }
-        $this->number++;
+        $state->lastSlice = [$entities, $seconds];
+    }
+
+    /** @param float $measuredCost the part of the slice's seconds that is known to be fixed */
+    public static function adapt(RunState $state, float $seconds, float $measuredCost): void
+    {
+        $cost = min($seconds, max($measuredCost, $state->derivedCost));
+        // One slow start, as after a cache flush, must not enlarge all later slices.
+        [$lasting, $state->lastCost] = [min($cost, $state->lastCost), $cost];
+        $factorFor = fn (float $fixed): float => fdiv(self::WORK_PER_COST * $fixed, $seconds - $fixed);
+        $factor = match (true) {
+            3 * $lasting > $seconds => min(self::MAX_GROWTH, $factorFor($lasting)),
+            $seconds > self::MAX_SECONDS => min(1, max(0.5, $factorFor($cost))),
+            default => 1,
+        };
+        $state->size = (int) max(self::MIN, min(self::MAX, $factor * $state->size));
     }
 }

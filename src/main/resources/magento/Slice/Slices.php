@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Slice;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Changelog\ChangelogTable;
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
 use IndexerCoordinator\Cron\Changelog\Slice;
 use IndexerCoordinator\Cron\Changelog\VersionSet;
@@ -14,26 +15,22 @@ use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 /**
- * Divides a backlog into slices, so that a new change overtakes it. A slice is a set of products that passes through
+ * Takes one slice of a backlog, so that a new change overtakes it. A slice is a set of products that passes through
  * all views. It is chosen when the first view with a backlog has its turn; without one, every view is updated whole.
  */
 final class Slices
 {
-    /** More pending entities than this make a backlog. Once slices have begun, their size is the limit. */
-    private const BACKLOG = 500;
+    /** Up to this many new changes get a small slice of their own. */
+    private const SMALL = 100;
     /** A run that is younger than this many seconds also takes on a backlog that arrived after its start. */
     private const MIN_RUN = 60;
     /** A slice takes at most this many children for each product of its size. */
     private const CHILDREN = 4;
 
+    public readonly SliceProgress $progress;
     private Products $products;
-    private SliceSize $size;
-    private SliceProgress $progress;
-    private int $runStartedAt;
-    /** @var array<string, int> by view, the version up to which this run must index it */
-    private array $due = [];
-
     private float $startedAt;
+    private bool $isSmall = false;
     /** @var array<string, list<int>>|null by view, the entities of the current slice; null until it is chosen */
     private ?array $chosen = null;
     /** @var array<string, list<int>> by view, what it has indexed whole before the slice was chosen */
@@ -43,24 +40,22 @@ final class Slices
     /** @var array<string, int> by view, the number of entities that it has indexed in the current slice */
     private array $indexed = [];
     /** @var array<string, ViewQueue> the views that have left changes to the next slice */
-    private array $unfinished = [];
+    private array $unfinished;
     /** @var array<string, ViewQueue> those of them that wait for a source */
     private array $waiting = [];
 
-    /** @param array<string, ViewQueue> $queues */
-    public function __construct(private Shop $shop, private array $queues, private Views $views)
-    {
+    /** @param array<string, ViewQueue> $queues the views of this pass */
+    public function __construct(
+        private Shop $shop,
+        private Views $views,
+        private array $queues,
+        private RunState $state
+    ) {
         $this->products = new Products($shop->database);
-        $this->size = new SliceSize();
-        $this->progress = new SliceProgress($shop);
-        $this->runStartedAt = $shop->now();
-    }
-
-    public function begin(): void
-    {
+        $this->progress = new SliceProgress($shop, $state);
         $this->startedAt = microtime(true);
-        $this->chosen = null;
-        $this->earlier = $this->hadDueRows = $this->indexed = $this->unfinished = $this->waiting = [];
+        $others = $state->only === null ? [] : array_diff($state->unfinished, $state->only);
+        $this->unfinished = array_intersect_key($views->queues, array_flip($others));
     }
 
     /** What the view indexes now, which may be nothing. Null means all of its pending changes. */
@@ -71,7 +66,8 @@ final class Slices
             $this->unfinished[$queue->id] = $this->waiting[$queue->id] = $queue;
             return new Slice([], new VersionSet());
         }
-        if (!$this->isSliced($queue) || ($this->chosen === null && !$this->hasBacklog($queue, $version))) {
+        $size = $this->state->size;
+        if (!$this->isSliced($queue) || ($this->chosen === null && !$queue->log->exceeds($size, $version))) {
             return null;
         }
         $this->chosen ??= $this->choose();
@@ -82,17 +78,10 @@ final class Slices
         return $slice;
     }
 
-    /** @return list<int> the entities that the view is going to index before the next purge */
-    public function upcoming(ViewQueue $queue): array
-    {
-        $chosen = $this->chosen[$queue->id] ?? null;
-        return $chosen === null ? $queue->unprocessed() : $queue->unprocessedAmong($chosen);
-    }
-
     /** @param list<int> $entities */
     public function indexed(ViewQueue $queue, array $entities, bool $wasSlice): void
     {
-        $this->indexed[$queue->id] = ($this->indexed[$queue->id] ?? 0) + count($entities);
+        $this->indexed[$queue->id] = count($entities);
         if ($wasSlice) {
             $this->unfinished[$queue->id] = $queue;
         } elseif ($this->isSliced($queue)) {
@@ -100,36 +89,45 @@ final class Slices
         }
     }
 
-    /**
-     * Returns whether another slice follows.
-     *
-     * @param callable(): void $purge called if one does
-     */
-    public function end(callable $purge): bool
+    /** Whether another slice must follow. */
+    public function continues(): bool
     {
-        $count = fn (ViewQueue $queue): int => $queue->log->count($queue->reloadVersion());
-        $remaining = array_filter(array_map($count, $this->unfinished));
-        $isYoung = $this->shop->now() - $this->runStartedAt < self::MIN_RUN;
-        $continues = array_filter($this->unfinished, $this->hasDueRows(...))
-            || ($isYoung && max([0, ...array_values($remaining)]) > self::BACKLOG);
-        if ($continues) {
-            $purge();
+        $isYoung = $this->shop->now() - $this->state->startedAt < self::MIN_RUN;
+        $needsSlice = fn (ViewQueue $queue): bool => $this->hasDueRows($queue)
+            || ($isYoung && $queue->log->exceeds(SliceSize::FIRST, $queue->reloadVersion()));
+        return (bool) array_filter($this->unfinished, $needsSlice);
+    }
+
+    /**
+     * Reports the slice once it is purged, and returns whether it has advanced a backlog that continues.
+     *
+     * @param float $startup the seconds that starting PHP and Magento has taken
+     */
+    public function end(bool $continues, float $startup): bool
+    {
+        $this->state->unfinished = array_keys($this->unfinished);
+        [$entities, $seconds] = [max([0, ...$this->indexed]), $startup + microtime(true) - $this->startedAt];
+        if ($this->chosen !== null && $entities > 0 && $this->state->only === null) {
+            SliceSize::observe($this->state, $entities, $seconds);
+            if (!$this->isSmall) {
+                SliceSize::adapt($this->state, $seconds, $startup + ChangelogTable::$scanSeconds);
+                $this->progress->advance($this->indexed, $seconds);
+            }
         }
-        if ($continues || $this->progress->slices > 0) {
-            $seconds = microtime(true) - $this->startedAt;
-            $this->progress->report($this->indexed, $seconds, $continues ? $remaining : [], !$this->size->isTiny());
-            $this->size->adapt($seconds);
+        if ($continues || $this->state->slices > 0) {
+            $this->progress->report($entities, $seconds, $continues ? $this->unfinished : []);
         }
-        return $continues;
+        return $continues && $entities > 0;
     }
 
     /** What a source causes in a view, while it indexes changes that are due, is due as well. */
     private function updateDue(ViewQueue $queue): void
     {
         $sources = array_intersect($this->views->sourcesOf($queue->id), array_keys($this->indexed));
-        $isNew = !isset($this->due[$queue->id]) || array_intersect($sources, array_keys($this->hadDueRows, true));
+        $isNew = !isset($this->state->due[$queue->id])
+            || array_intersect($sources, array_keys($this->hadDueRows, true));
         if ($isNew) {
-            $this->due[$queue->id] = $queue->log->head();
+            $this->state->due[$queue->id] = $queue->log->head();
         }
         $this->hadDueRows[$queue->id] = $isNew || $this->hasDueRows($queue);
     }
@@ -146,15 +144,9 @@ final class Slices
         return !$queue->record->ignoresWalker && ChangelogWalk::serves($this->shop, $queue->id);
     }
 
-    private function hasBacklog(ViewQueue $queue, int $version): bool
-    {
-        $limit = $this->progress->slices > 0 ? $this->size->usual : self::BACKLOG;
-        return count($queue->log->entities($version, limit: $limit + 1)) > $limit;
-    }
-
     private function hasDueRows(ViewQueue $queue): bool
     {
-        return (bool) $queue->log->entities($queue->reloadVersion(), $this->due[$queue->id], limit: 1);
+        return (bool) $queue->log->entities($queue->reloadVersion(), $this->state->due[$queue->id], limit: 1);
     }
 
     /** A view that keeps its walker would index its whole backlog from outdated sources, and then again. */
@@ -165,24 +157,35 @@ final class Slices
             && ($this->isWalked($queue)
                 ? array_intersect_key($sources, $this->waiting)
                 : array_filter($sources, $this->hasDueRows(...)))
-            && $this->hasBacklog($queue, $version);
+            && $queue->log->exceeds($this->state->size, $version);
     }
 
     /**
-     * Every view contributes its newest changes, and its oldest, so that each slice advances its version.
+     * A small slice has only the changes that arrived during the large one before it. To a large slice, every view
+     * contributes its newest changes, and its oldest, so that its version advances.
      *
      * @return array<string, list<int>>
      */
     private function choose(): array
     {
-        [$size, $own, $products] = [$this->size->next(), [], []];
-        foreach ($this->queues as $id => $queue) {
-            if ($this->isSliced($queue) && $queue->log->exists()) {
+        $takesPart = fn (ViewQueue $queue): bool => $this->isSliced($queue) && $queue->log->exists();
+        $queues = array_filter($this->queues, $takesPart);
+        [$size, $own, $products] = [$this->state->size, [], []];
+        foreach (array_intersect_key($queues, $this->state->heads) as $id => $queue) {
+            $own[$id] = $queue->log->newest(max($queue->reloadVersion(), $this->state->heads[$id]), self::SMALL + 1);
+        }
+        $new = max([0, ...array_map('count', [...array_values($own), ...array_values($this->earlier)])]);
+        $this->isSmall = $own && $new > 0 && $new <= self::SMALL;
+        $this->state->heads = [];
+        foreach ($queues as $id => $queue) {
+            if (!$this->isSmall) {
+                $this->state->heads[$id] = $queue->log->head();
                 $version = $queue->reloadVersion();
                 $newest = $queue->log->newest($version, intdiv($size, 2));
                 $own[$id] = [...$newest, ...$queue->log->oldest($version, $size - count($newest))];
-                $products = [...$products, ...$this->products->of($id, [...$own[$id], ...$this->earlier[$id] ?? []])];
             }
+            $entities = [...$own[$id] ??= [], ...$this->earlier[$id] ?? []];
+            $products = [...$products, ...$this->products->of($id, $entities)];
         }
         // Indexing a product causes changes of its parents and children in the later views.
         $products = $this->products->withParents(Ids::distinct($products));

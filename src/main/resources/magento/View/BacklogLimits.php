@@ -6,13 +6,14 @@ namespace IndexerCoordinator\Cron\View;
 
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\RunState;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 
 /** Implements whenBehind: leaves a large backlog to a full reindex. */
 final class BacklogLimits
 {
     /** @param array<string, int> $limits by indexer, the backlog above which it is rebuilt in full instead */
-    public function __construct(private Shop $shop, private array $limits)
+    public function __construct(private Shop $shop, private array $limits, private RunState $state)
     {
     }
 
@@ -20,16 +21,17 @@ final class BacklogLimits
     public function deferToFullReindex(ViewQueue $queue, int $version): bool
     {
         foreach (array_intersect(array_keys($this->limits), $this->shop->indexersOf($queue->id)) as $id) {
-            $indexer = $this->shop->indexer($id);
+            [$indexer, $limit] = [$this->shop->indexer($id), $this->limits[$id]];
             // Late and requeued changes can wait for a rebuild that is due anyway, but they never cause one.
-            $backlog = $indexer->isInvalid()
-                ? count($queue->unprocessed())
-                : $queue->log->count($version) - $queue->record->requeued;
-            if ($backlog > $this->limits[$id]) {
+            $allowed = $limit + $queue->record->requeued;
+            $isBehind = $indexer->isInvalid()
+                ? $queue->log->exceeds($limit, 0, except: $queue->record->processed)
+                : ($this->state->counts[$queue->id] ?? INF) > $allowed && $queue->log->exceeds($allowed, $version);
+            if ($isBehind) {
                 if ($indexer->isValid()) {
                     $this->invalidateWithDependents($id);
                 }
-                echo "$queue->id: $backlog changes pending, left to a full reindex\n";
+                echo "$queue->id: more than $limit changes pending, left to a full reindex\n";
                 return true;
             }
         }

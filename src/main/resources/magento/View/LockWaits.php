@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\View;
 
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\RunState;
 use Magento\Framework\Logger\Monolog;
 use Throwable;
 
@@ -19,10 +20,9 @@ final class LockWaits
     /** After this many seconds, a postponed view gets the full wait again. A busy shop could otherwise starve it. */
     private const SHORT_WAIT_PERIOD = 300;
 
-    private bool $timedOut = false;
     private string $logged = '';
 
-    public function __construct(private Shop $shop)
+    public function __construct(private Shop $shop, private RunState $state)
     {
         $this->setTimeout(self::FULL_WAIT);
         // The catalog rule indexer logs the cause, and then throws an exception without it.
@@ -40,7 +40,7 @@ final class LockWaits
         $this->logged = '';
         $this->setTimeout(match (true) {
             // One transaction usually blocks several views, so only the first waits long. MySQL raises 0 to 1.
-            $this->timedOut => $postponedSince === null ? 1 : 0,
+            $this->state->lockTimedOut => $postponedSince === null ? 1 : 0,
             $postponedSince === null => self::FULL_WAIT,
             $this->shop->now() - $postponedSince < self::SHORT_WAIT_PERIOD => self::SHORT_WAIT,
             default => self::FULL_WAIT,
@@ -52,15 +52,10 @@ final class LockWaits
         }
     }
 
-    public function forgetTimeout(): void
-    {
-        $this->timedOut = false;
-    }
-
     public function isTimeout(Throwable $error): bool
     {
         $timedOut = $this->matches(self::TIMEOUT, $error);
-        $this->timedOut = $this->timedOut || $timedOut;
+        $this->state->lockTimedOut = $this->state->lockTimedOut || $timedOut;
         return $timedOut;
     }
 

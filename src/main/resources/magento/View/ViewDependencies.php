@@ -35,6 +35,8 @@ final class ViewDependencies
 
     private Products $products;
     private CategoryMoves $moves;
+    /** The head of the search changelog before this process first compared documents. */
+    private ?int $comparedAt = null;
 
     public function __construct(private Shop $shop, private Views $views)
     {
@@ -51,6 +53,10 @@ final class ViewDependencies
     public function indexed(ViewQueue $queue, array $entities, array $except = []): void
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
+        if ($queue->id === Views::SEARCH && $this->comparedAt !== null) {
+            // The comparison has made search load its labels early, so later changes need a new process.
+            $queue->requeue(Ids::common($entities, $queue->log->newest($this->comparedAt, PHP_INT_MAX)));
+        }
         $products = $this->products->of($queue->id, $entities);
         (new ViewRepairs($this->shop, $this->views))->after($queue, $products);
         $stale = $this->staleAfter($queue->id, $products);
@@ -91,6 +97,10 @@ final class ViewDependencies
      */
     private function staleAfter(string $view, array $products): array
     {
+        $search = $view === Products::INVENTORY ? $this->views->queues[Views::SEARCH] ?? null : null;
+        if ($search?->log->exists() && (new Salability($this->shop))->storesWithOwnStock()) {
+            $this->comparedAt ??= $search->log->head();
+        }
         return [
             ...(in_array($view, Views::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
             // The saving process updates prices, rules and search, in this order. The document shows if it got there.

@@ -12,6 +12,7 @@ use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Purge\PredictedTags;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
+use IndexerCoordinator\Cron\Search\CategoryNames;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\Slices;
@@ -20,19 +21,14 @@ use Throwable;
 /** Indexes a view's changes, or a slice of them, with Magento's view job (Processor::updateMview). */
 final class ViewUpdater
 {
-    private CompletedRebuilds $rebuilds;
-    private bool $jobCalled = false;
-
-    /** @param array<string, ViewQueue> $queues */
     public function __construct(
         private Shop $shop,
-        array $queues,
+        private Views $views,
         private ViewDependencies $dependencies,
         private Slices $slices,
         private PurgeJournal $journal,
         private BacklogLimits $limits
     ) {
-        $this->rebuilds = new CompletedRebuilds($shop, $queues, $dependencies);
     }
 
     public function update(ViewQueue $queue): void
@@ -43,7 +39,7 @@ final class ViewUpdater
         }
         $checkpoint = RebuildCheckpoint::find($this->shop->database, $queue->id);
         if ($checkpoint !== null) {
-            $this->rebuilds->acknowledge();
+            (new CompletedRebuilds($this->shop, $this->views->queues, $this->dependencies))->acknowledge();
         }
         $head = $queue->log->head();
         // If the changelog was recreated, the remembered version would name a different row.
@@ -52,7 +48,7 @@ final class ViewUpdater
             // After a reset of the changelog's counter, requeued rows would be skipped too. Nodes report this state.
             return;
         }
-        if ($head === $from && !$queue->unprocessed()) {
+        if ($head === $from && !$queue->log->exceeds(0, 0, except: $queue->record->processed)) {
             $queue->record->requeued = 0;
             return;
         }
@@ -70,15 +66,6 @@ final class ViewUpdater
         $slice = $this->slices->of($queue, $from);
         if ($slice?->entities !== [] && $this->index($queue, $from, $slice)) {
             $checkpoint?->discard();
-        }
-    }
-
-    /** Cron calls the job, and therefore its plugins, even if nothing has changed. */
-    public function callJobAtLeastOnce(): void
-    {
-        if (!$this->jobCalled) {
-            SelectedViews::select([]);
-            $this->shop->runJob(Shop::UPDATE_VIEWS, time());
         }
     }
 
@@ -102,7 +89,9 @@ final class ViewUpdater
     {
         $started = microtime(true);
         // Other views can write to the search index too.
-        SearchWrites::check($this->shop);
+        if (SearchWrites::check($this->shop) && $queue->id === Views::SEARCH) {
+            CategoryNames::install($this->shop);
+        }
         if ($queue->id === Views::RULES) {
             RuleGroupRefill::install($this->shop);
         }
@@ -125,14 +114,14 @@ final class ViewUpdater
             // Magento's own reset is lost if it ran inside a transaction that the view left open.
             $this->shop->resetView($queue->id);
             $this->dependencies->interrupted($queue, $from, $slice?->entities);
-            $this->journal->abort($predicted);
+            $this->journal->end($predicted);
             throw $error;
         } finally {
             ChangelogWalk::$current = null;
         }
-        $this->journal->commit($queue->id, $indexed ?? []);
+        $this->journal->end();
         if ($indexed === null) {
-            $pending = self::count($queue->log->count($from), 'change');
+            $pending = self::count($this->slices->progress->remaining($queue), 'change');
             echo "$queue->id: skipped by Magento (suspended or locked), $pending pending\n";
             return false;
         }
@@ -158,10 +147,7 @@ final class ViewUpdater
             return $from;
         }
         SelectedViews::select([$queue->view]);
-        $this->jobCalled = true;
-        $isSearch = $queue->id === Views::SEARCH;
-        $job = fn () => $this->shop->runJob(Shop::UPDATE_VIEWS, time(), keepsCategories: $isSearch);
-        $walk->limitVersion($queue->view, $job);
+        $walk->limitVersion($queue->view, fn () => $this->shop->runJob(Shop::UPDATE_VIEWS, time()));
         // Not reloaded, because a rebuild may have moved the stored version by now.
         return (int) $queue->view->getState()->getVersionId();
     }

@@ -4,18 +4,15 @@ declare(strict_types=1);
 
 namespace Magento\Catalog\Model;
 
-use IndexerCoordinator\Fake\Storage;
+use Magento\Framework\DataObject;
 
 /** Stands in for the repository that loads each category only once per process. */
 class CategoryRepository
 {
     protected array $instances = [];
 
-    public function load(string $view): void
+    public function get(int $id, int $store): DataObject
     {
-        if (!$this->instances) {
-            Storage::trace("$view loads the categories");
-            $this->instances = ['root'];
-        }
+        return $this->instances[$id][$store] ??= new DataObject(['name' => "loaded-$id"]);
     }
 }

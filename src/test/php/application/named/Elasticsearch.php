@@ -4,6 +4,8 @@ declare(strict_types=1);
 
 namespace Magento\Elasticsearch\Model\Adapter;
 
+use IndexerCoordinator\Fake\Extensions;
+
 /** Stands in for the search indexer, which ignores a failed ping and the result of a write. */
 class Elasticsearch
 {
@@ -13,6 +15,7 @@ class Elasticsearch
 
     public function prepareDocsPerStore(array $data, int $store): array
     {
+        array_map(Extensions::label(...), array_keys($data));
         return array_map(fn (string $colors): array => ['color' => $colors, 'store_id' => $store], $data);
     }
 

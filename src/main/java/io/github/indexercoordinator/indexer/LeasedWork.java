@@ -45,6 +45,9 @@ final class LeasedWork implements Lease.Listener {
     /** A stop is more urgent, because the lease may be lost. */
     private static final Duration SCAN_PATIENCE_BEFORE_STOP = Duration.ofMillis(500);
 
+    private static final Duration ROLLBACK_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration ROLLBACK_POLL_INTERVAL = Duration.ofMillis(200);
+
     private final LockTerms lockTerms;
     private final LastRun run;
     private final Duration killGrace;
@@ -157,6 +160,33 @@ final class LeasedWork implements Lease.Listener {
         if (!ending.byItself() && !stopping && remaining().compareTo(lockTerms.stopTime()) <= 0) {
             lost(Lease.Loss.EXPIRED); // this process was paused, so the guard noticed first
         }
+    }
+
+    /** Records the database connections of the running process, if there is one. */
+    void recordConnections() {
+        if (process != null) {
+            connections.record(process);
+        }
+    }
+
+    /**
+     * Kills the statements of the processes that have exited, while the lease is renewed for a further process. Returns
+     * whether they are confirmed to be gone; otherwise {@link #finish} deals with them. Never fails.
+     */
+    Future<Boolean> endStatements() {
+        return endStatements(host.clock().now().plus(ROLLBACK_PATIENCE));
+    }
+
+    private Future<Boolean> endStatements(Duration deadline) {
+        return host.onContext(connections.killSessions())
+                .compose(gone -> {
+                    if (gone || stopping || host.clock().now().compareTo(deadline) >= 0) {
+                        return Future.succeededFuture(gone);
+                    }
+                    return Future.<Void>future(due -> host.timers().after(ROLLBACK_POLL_INTERVAL, due::complete))
+                            .compose(due -> endStatements(deadline));
+                })
+                .otherwise(false);
     }
 
     /** Stops the running process, if there is one. */
@@ -273,9 +303,7 @@ final class LeasedWork implements Lease.Listener {
         if (process != null) {
             process.extend(GuardTerm.of(until, killGrace));
         }
-        if (process != null) { // extend may have found that the process is gone
-            connections.record(process);
-        }
+        recordConnections();
         owner.renewed(until);
     }
 

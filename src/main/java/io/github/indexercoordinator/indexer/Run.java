@@ -176,7 +176,9 @@ final class Run implements Lease.Listener {
         if (!settings.timeout().isZero()) {
             timeout = timers.after(settings.timeout(), () -> stop(RunOutcome.TIMED_OUT));
         }
-        return readEnvFiles().compose(read -> host.onContext(plan.begin())).compose(this::executeStep);
+        return readEnvFiles()
+                .compose(read -> host.onContext(plan.begin()))
+                .compose(first -> Future.future(done -> follow(first, done)));
     }
 
     /** Reads on another thread, because heartbeats must not wait for a hung mount. */
@@ -202,16 +204,28 @@ final class Run implements Lease.Listener {
         });
     }
 
-    /** Follows the plan from this step until it is done or the run is stopped. */
-    private Future<Void> executeStep(RunPlan.Next step) {
+    /**
+     * Follows the plan from this step until it is done or the run is stopped. Nested futures would overflow the stack
+     * after a few thousand commands.
+     */
+    private void follow(RunPlan.Next step, Promise<Void> done) {
+        Future.succeededFuture(step)
+                .compose(this::executeStep)
+                .onComplete(next -> next.ifPresentOrElse(found -> follow(found, done), done::complete), done::fail);
+    }
+
+    /** Returns the next step, if there is one. */
+    private Future<Optional<RunPlan.Next>> executeStep(RunPlan.Next step) {
         if (stopOutcome == null && step instanceof RunPlan.Next.Command command) {
             return waitFor(command.delay())
-                    .compose(due -> stopOutcome == null ? launch(command.words()) : Future.succeededFuture());
+                    .compose(due -> command.progressSaved() ? progressSaved() : Future.succeededFuture())
+                    .compose(decided ->
+                            stopOutcome == null ? launch(command.words()) : Future.succeededFuture(Optional.empty()));
         }
         if (stopOutcome == null && step instanceof RunPlan.Next.Done done) {
             result = Optional.of(done.result().masked(output::masked));
         }
-        return Future.succeededFuture();
+        return Future.succeededFuture(Optional.empty());
     }
 
     /** Completes early if the run is stopped. */
@@ -224,7 +238,7 @@ final class Run implements Lease.Listener {
         return delay.future().andThen(over -> timer.cancel());
     }
 
-    private Future<Void> launch(List<String> words) {
+    private Future<Optional<RunPlan.Next>> launch(List<String> words) {
         return work.launch(term -> track(resources.launcher().launchInBackground(command(words), term, output)))
                 .compose(this::exited);
     }
@@ -262,29 +276,33 @@ final class Run implements Lease.Listener {
     /** Called on the reader's thread. */
     private void onOutput(String line, Executor context) {
         plan.onOutput(line);
-        if (plan.savesProgress(line)) {
-            context.execute(this::progressSaved);
+        if (line.startsWith(RunPlan.CONNECTED)) {
+            context.execute(work::recordConnections);
         }
     }
 
-    private void progressSaved() {
+    /** Stops the run if a deployment is waiting. If no store answers, the run continues. */
+    private Future<Void> progressSaved() {
         if (stopping()) {
-            return;
+            return Future.succeededFuture();
         }
         work.amend(ledger ->
                 SavedProgress.record(ledger, run(), resources.wallClock().instant()));
-        host.onContext(new LockOperations(resources.stores()).status(Reservation.FLEET))
-                .onSuccess(reservation -> {
-                    if (reservation.holder().isPresent() && !AwaitedByRun.isMarked(memory.ledger()) && !stopping()) {
+        return host.onContext(new LockOperations(resources.stores()).status(Reservation.FLEET))
+                .transform(reservation -> {
+                    boolean reserved = reservation.succeeded()
+                            && reservation.result().holder().isPresent();
+                    if (reserved && !AwaitedByRun.isMarked(memory.ledger()) && !stopping()) {
                         output.log(Level.INFO).log("stopping for a waiting deployment; the run continues afterwards");
                         yielded = true;
                         memory.stopPredicting();
                         stop(RunOutcome.INTERRUPTED);
                     }
+                    return Future.succeededFuture();
                 });
     }
 
-    private Future<Void> exited(GuardedProcess.Ending ending) {
+    private Future<Optional<RunPlan.Next>> exited(GuardedProcess.Ending ending) {
         commandRan = true;
         worked = age();
         result = Optional.of(RunResult.of(ending.exitCode()));
@@ -296,13 +314,22 @@ final class Run implements Lease.Listener {
             resources.outputs().markPartial(id, OUTPUT_CUT);
         }
         if (stopOutcome == null && ending.byItself()) {
-            return host.onContext(plan.ended(ending.exitCode())).compose(this::executeStep);
+            return host.onContext(plan.ended(ending.exitCode())).compose(this::afterStatements);
         }
         if (stopOutcome == null) { // no stop was requested and the lease is intact, so the guard has died
             guardFailed = true;
             stopOutcome = RunOutcome.INTERRUPTED;
         }
-        return Future.succeededFuture();
+        return Future.succeededFuture(Optional.empty());
+    }
+
+    /** A statement of a killed command must not overlap the next command. Empty if the run has to fail instead. */
+    private Future<Optional<RunPlan.Next>> afterStatements(RunPlan.Next next) {
+        if (next instanceof RunPlan.Next.Done
+                || result.flatMap(RunResult::signal).isEmpty()) {
+            return Future.succeededFuture(Optional.of(next));
+        }
+        return work.endStatements().map(ended -> ended ? Optional.of(next) : Optional.empty());
     }
 
     @Override

@@ -46,6 +46,10 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
 
     @Override
     public void accept(String line) {
+        if (line.startsWith(RunPlan.CONTROL_PREFIX)) {
+            unmasked.accept(line);
+            return;
+        }
         String masked = masked(line);
         keep(masked);
         if (!PrintableText.withoutColors(masked).isBlank()) {

@@ -9,16 +9,17 @@ import java.util.List;
  * called, and futures may complete, on any thread. The futures never fail.
  */
 public interface RunPlan {
+    /** Starts a line that a command prints for its plan. Such a line is not part of the run's output. */
+    String CONTROL_PREFIX = "[indexer-coordinator:";
+
+    /** A command may print this once it has a database session, which the node otherwise finds at a heartbeat. */
+    String CONNECTED = CONTROL_PREFIX + "connected]";
+
     /** Returns the first step. */
     Future<Next> begin();
 
     /** Receives a line of the current command's output. */
     void onOutput(String line);
-
-    /** Whether the command prints this line when it has saved its progress, and can be stopped without a loss. */
-    default boolean savesProgress(String line) {
-        return false;
-    }
 
     /** Returns the next step, after the command has exited by itself and all of its processes are gone. */
     Future<Next> ended(int exitCode);
@@ -30,10 +31,18 @@ public interface RunPlan {
 
     /** A step of the plan. */
     sealed interface Next {
-        /** Starts a program with its arguments after a delay, during which the lease is kept. */
-        record Command(List<String> words, Duration delay) implements Next {
+        /**
+         * Starts a program with its arguments after a delay, during which the lease is kept.
+         *
+         * @param progressSaved whether the previous command has saved its progress, so that the run may yield instead
+         */
+        record Command(List<String> words, Duration delay, boolean progressSaved) implements Next {
             public Command {
                 words = List.copyOf(words);
+            }
+
+            public Command(List<String> words, Duration delay) {
+                this(words, delay, false);
             }
         }
 

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.PhpRun;
 import io.github.indexercoordinator.testing.PhpShop;
 import io.github.indexercoordinator.testing.Site;
 import java.lang.reflect.Field;
@@ -46,16 +47,17 @@ record MagentoFlags(ClassLoader release, PhpShop shop) {
     }
 
     void run(int exitCode, String script, String... arguments) throws Exception {
+        PhpRun php = new PhpRun(command(script, arguments), shop.root());
+        assertThat(php.exitCode()).as(php.output()).isEqualTo(exitCode);
+    }
+
+    List<String> command(String script, String... arguments) throws Exception {
         Class<?> scripts = release.loadClass("io.github.indexercoordinator.magento.plan.PhpScript");
         Field constant = scripts.getField(script);
         Method command = scripts.getDeclaredMethod("command", List.class, Collection.class);
         constant.setAccessible(true);
         command.setAccessible(true);
         List<?> words = (List<?>) command.invoke(constant.get(null), List.of("php"), List.of(arguments));
-        Process php = new ProcessBuilder(words.stream().map(Object::toString).toList())
-                .directory(shop.root().toFile())
-                .inheritIO()
-                .start();
-        assertThat(php.waitFor()).as(script).isEqualTo(exitCode);
+        return words.stream().map(Object::toString).toList();
     }
 }

@@ -278,23 +278,24 @@ final class IndexCronIT {
             eventually(
                     "the deployment waits",
                     () -> node.http("GET", "/api/status").body().contains("\"deploymentWaitingOn\":\""));
-            // The second slice is held too, because on a busy host it could end before the node's signal arrives.
-            shop.set("release", "once");
+            shop.set("release", "now");
 
             assertThat(node.events().first("released", CRON).getString("outcome"))
                     .isEqualTo("interrupted");
+            assertThat(node.events().first("released", CRON).getString("outputTail"))
+                    .contains("slice 1")
+                    .doesNotContain("[indexer-coordinator");
             assertThat(shop.trace()).contains("purge cat_p_4000").doesNotContain("index %s 2500".formatted(PRICE));
             eventually(
                     "status shows the rest",
-                    () -> node.http("GET", "/api/status").body().contains("\"backlog\":2980"));
-            shop.set("release", "now");
+                    () -> node.http("GET", "/api/status").body().contains("\"backlog\":2500"));
             Files.createFile(done);
             assertThat(deploy.exitCode()).as(deploy.err()).isZero();
         }
 
         awaitTrace("purge cat_p_2500");
         assertThat(shop.trace().stream().filter(line -> line.startsWith("index ")))
-                .hasSizeLessThanOrEqualTo(3020);
+                .doesNotHaveDuplicates();
     }
 
     @Test

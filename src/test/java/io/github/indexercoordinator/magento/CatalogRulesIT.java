@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.PhpRun;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +42,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
     @Test
     void updateRepricesTheProductsWhoseRulePriceDiffers() throws Exception {
         shop.change(RULE, 4);
-        Process php = holdAt(RULE, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt(RULE, PhpScript.UPDATE_VIEWS, "--views-only");
         applyRules();
         release(php);
 
@@ -125,10 +126,10 @@ final class CatalogRulesIT extends PhpScriptFixture {
     void rebuildOfTheRulesAloneRepricesTheDifferences(boolean killed) throws Exception {
         shop.change(RULE, 4);
         shop.setStatus(RULE, "invalid");
-        Process php = holdAt("rebuild-" + RULE, PhpScript.REINDEX_INVALID, RULE);
+        PhpRun php = holdAt("rebuild-" + RULE, PhpScript.REINDEX_INVALID, RULE);
         applyRules();
         if (killed) {
-            php.destroyForcibly().waitFor();
+            php.kill();
             shop.setStatus(RULE, "invalid");
             run(0, PhpScript.REINDEX_INVALID, RULE);
         } else {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.PhpRun;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     void rowThatCommitsDuringAnUpdateIsIndexed() throws Exception {
         MysqlProbe slow = beginChange(PRICE, 1);
         shop.change(PRICE, 2);
-        Process update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
+        PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
         slow.tell("COMMIT");
         release(update);
         watchRun();
@@ -67,7 +68,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     @Test
     void lateRowBeyondTheVersionThatTheRunHasSeenIsIndexed() throws Exception {
         shop.change(PRICE, 1);
-        Process update = holdAt("before-" + PRICE, PhpScript.UPDATE_VIEWS);
+        PhpRun update = holdAt("before-" + PRICE, PhpScript.UPDATE_VIEWS);
         MysqlProbe slow = beginChange(PRICE, 2);
         shop.change(PRICE, 3);
         release(update);
@@ -94,7 +95,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
         shop.change(PRICE, 4);
         shop.change(PRICE, 5);
         shop.setStatus(PRICE, "invalid");
-        Process rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
+        PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
         slow.tell("COMMIT");
         scheduledRun();
         release(rebuild);

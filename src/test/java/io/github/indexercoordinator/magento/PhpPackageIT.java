@@ -92,7 +92,7 @@ final class PhpPackageIT {
                 <?php
                 namespace IndexerCoordinator\\Cron\\View;
                 use Magento\\Framework\\App\\FlagManager;
-                new ViewsRun(new Shop(FlagManager::class));
+                new ViewsPass(new Shop(FlagManager::class));
                 """);
 
         assertThat(run(Files.readString(FAKES.resolve("load-classes.php")), List.of(misspelled.toString())))

@@ -8,11 +8,11 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.PhpRun;
 import io.github.indexercoordinator.testing.PhpShop;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ abstract class PhpScriptFixture {
     static final int KILLED = 137;
 
     final Vertx vertx = Vertx.vertx();
-    private final List<Process> started = new ArrayList<>();
+    private final List<PhpRun> started = new ArrayList<>();
     private final List<MysqlProbe> sessions = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init") // set before each test
@@ -49,7 +49,7 @@ abstract class PhpScriptFixture {
 
     @AfterEach
     void close() {
-        started.forEach(Process::destroyForcibly);
+        started.forEach(PhpRun::kill);
         sessions.forEach(MysqlProbe::close);
         answer(vertx.close());
     }
@@ -70,35 +70,48 @@ abstract class PhpScriptFixture {
     }
 
     /** Starts a script, and returns once it has reached the fault point. {@link #release} lets it continue. */
-    Process holdAt(String point, PhpScript script, String... arguments) throws Exception {
+    PhpRun holdAt(String point, PhpScript script, String... arguments) throws Exception {
         shop.set("release", "");
         shop.set("fault-" + point, "hold");
-        Process php = start(script, arguments);
+        PhpRun php = start(script, arguments);
         eventually("PHP reaches " + point, () -> shop.trace().contains("hold " + point));
         shop.set("fault-" + point, "");
         return php;
     }
 
-    void release(Process php) throws Exception {
+    void release(PhpRun php) throws Exception {
         shop.set("release", "now");
         finish(0, php);
     }
 
-    private Process start(PhpScript script, String... arguments) throws IOException {
-        Process php = new ProcessBuilder(
-                        script.command(List.of("php", "-d", "memory_limit=" + memoryLimit), List.of(arguments)))
-                .directory(shop.root().toFile())
-                .redirectErrorStream(true)
-                .start();
+    private PhpRun start(PhpScript script, String... arguments) {
+        PhpRun php = new PhpRun(
+                script.command(List.of("php", "-d", "memory_limit=" + memoryLimit), List.of(arguments)), shop.root());
         started.add(php);
         return php;
     }
 
     @CanIgnoreReturnValue
-    private static String finish(int exitCode, Process php) throws Exception {
-        String output = new String(php.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(php.waitFor()).as(output).isEqualTo(exitCode);
-        return output;
+    private static String finish(int exitCode, PhpRun php) throws Exception {
+        assertThat(php.exitCode()).as(php.output()).isEqualTo(exitCode);
+        return php.output();
+    }
+
+    /** The trace of each PHP process so far. */
+    List<List<String>> passes() throws IOException {
+        List<List<String>> passes = new ArrayList<>();
+        for (String line : shop.trace()) {
+            if (line.startsWith("start ")) {
+                passes.add(new ArrayList<>());
+            }
+            passes.get(passes.size() - 1).add(line);
+        }
+        return passes;
+    }
+
+    /** Changes the entities from 1 to {@code count}, in descending order. Needs MariaDB. */
+    void changeFirst(String view, int count) throws Exception {
+        sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d ORDER BY seq DESC".formatted(view, count));
     }
 
     /** Writes a changelog row in a transaction that stays open. */

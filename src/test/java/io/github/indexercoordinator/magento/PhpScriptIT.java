@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.magento.watch.ShopReport;
+import io.github.indexercoordinator.testing.PhpRun;
 import io.vertx.core.Future;
 import io.vertx.mysqlclient.MySQLConnection;
 import io.vertx.sqlclient.Row;
@@ -190,10 +191,11 @@ final class PhpScriptIT extends PhpScriptFixture {
     void onlyTheWalkerTablesOfTheKilledUpdateAreDropped() throws Exception {
         shop.database().tell("CREATE TABLE m2_grid_view_cl__tmp_earlier (id INT)");
         shop.change(GRID, 1);
-        Process update = holdAt(GRID, PhpScript.UPDATE_VIEWS);
+        PhpRun update = holdAt(GRID, PhpScript.UPDATE_VIEWS);
         shop.database().tell("CREATE TABLE m2_grid_view_cl__tmp676c1a2b3c4d5e_12345678 (id INT)");
         shop.database().tell("CREATE TABLE m2_catalog_product_price_cl__tmp_other (id INT)");
-        assertThat(update.destroyForcibly().waitFor()).isEqualTo(KILLED);
+        update.kill();
+        assertThat(update.exitCode()).isEqualTo(KILLED);
 
         assertThat(scheduledRun()).contains("dropped the leftover table");
         assertThat(shop.database().ask("SHOW TABLES LIKE '%tmp%'"))

@@ -33,14 +33,14 @@ final class PurgePacingIT extends PhpScriptFixture {
     }
 
     @Test
-    void longRunPurgesAProductBetweenViewsAndOnlyOnce() throws Exception {
+    void longPassPurgesOnceAfterAllViewsToo() throws Exception {
         sellOut(1);
         shop.change(GRID, 2);
         shop.set("fault-" + PRICE, "slow");
         watchRun();
         assertThat(shop.trace())
-                .containsSubsequence("purge cat_p_1", "index grid_view 2", CATEGORY)
-                .containsOnlyOnce("purge cat_p_1", CATEGORY);
+                .containsSubsequence("index grid_view 2", "purge cat_p_1", CATEGORY)
+                .containsOnlyOnce("PURGE");
     }
 
     /** Magento's search view purges only categories. */
@@ -61,18 +61,22 @@ final class PurgePacingIT extends PhpScriptFixture {
     }
 
     @Test
-    void earlyPurgeIsRepeatedForTheProductsThatALaterViewWrites() throws Exception {
+    void purgeIsRepeatedAfterARetryHasWrittenTheProduct() throws Exception {
         addSlowPricesAndSearch();
-        shop.change("catalogrule_product", 7);
-        shop.change("catalogrule_product", 8);
-        shop.change(PRICE, 9);
-        shop.change(GRID, 2);
-        Process php = holdAt(GRID, PhpScript.UPDATE_VIEWS, "--views-only");
-        shop.change(SEARCH, 7);
-        release(php);
-        assertThat(shop.trace())
-                .containsSubsequence("purge cat_p_7", "index " + SEARCH + " 7", "purge cat_p_7")
-                .containsOnlyOnce("purge cat_p_8");
+        shop.change(PRICE, 7);
+        shop.set("fault-before-" + SEARCH, "throw");
+        watchRun();
+        assertThat(shop.trace()).containsSubsequence("purge cat_p_7", "index " + SEARCH + " 7", "purge cat_p_7");
+    }
+
+    @Test
+    void purgeOfARecoveryIsRepeatedAfterTheKilledViewHasWrittenTheProduct() throws Exception {
+        addSlowPricesAndSearch();
+        shop.change(PRICE, 7);
+        shop.set("fault-before-" + SEARCH, "kill");
+        run(KILLED, PhpScript.UPDATE_VIEWS);
+        watchRun();
+        assertThat(shop.trace()).containsSubsequence("purge cat_p_7", "index " + SEARCH + " 7", "purge cat_p_7");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.PhpRun;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -104,7 +105,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         shop.change(PRICE, 1);
         shop.change(GRID, 1);
         shop.setStatus("customer_grid", "invalid");
-        Process rebuild = holdAt("rebuild-customer_grid", PhpScript.REINDEX_INVALID, "customer_grid");
+        PhpRun rebuild = holdAt("rebuild-customer_grid", PhpScript.REINDEX_INVALID, "customer_grid");
         watchRun();
         release(rebuild);
         watchRun();
@@ -154,7 +155,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     void reindexThatNeverStartedCoversNothing() throws Exception {
         MysqlProbe slow = beginChange(PRICE, 1);
         shop.change(PRICE, 2);
-        Process update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
+        PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
         slow.tell("COMMIT");
         run(0, PhpScript.BEFORE_REINDEX, PRICE);
         release(update);
@@ -203,7 +204,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
                 """);
         MysqlProbe slow = beginChange(PRICE, 2);
         shop.change(PRICE, 3);
-        Process update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
+        PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
         slow.tell("COMMIT");
         release(update);
         scheduledRun();
@@ -213,7 +214,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     @Test
     void viewWhoseSuspensionWasOverwrittenWaitsForTheRebuild() throws Exception {
         shop.setStatus(PRICE, "invalid");
-        Process rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
+        PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
         setView(PRICE, "idle");
         shop.change(PRICE, 1);
         watchRun();

@@ -4,45 +4,48 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The size of slices in a model shop, where a slice takes a fixed time and a time per product. */
 final class SliceSizeIT {
     private static final String MODEL = """
+            namespace IndexerCoordinator\\Cron\\Slice;
             require 'src/main/resources/magento/Slice/SliceSize.php';
-            [, $first, $early, $late, $perProduct] = $argv;
-            $size = new IndexerCoordinator\\Cron\\Slice\\SliceSize();
-            foreach (range(1, 39) as $slice) {
-                $seconds = ($slice === 1 ? $first : ($slice < 5 ? $early : $late)) + $perProduct * $size->next();
-                $size->adapt($seconds);
-                echo $seconds, "\\n";
+            require 'src/main/resources/magento/Slice/RunState.php';
+            [, $first, $later, $hidden, $perProduct] = array_map('floatval', $argv);
+            $state = new RunState([]);
+            foreach (range(1, 30) as $slice) {
+                $measured = $slice === 1 ? $first : $later;
+                $seconds = $measured + $hidden + $perProduct * $state->size;
+                SliceSize::observe($state, $state->size, $seconds);
+                SliceSize::adapt($state, $seconds, $measured);
             }
+            echo $state->size;
             """;
 
-    @ParameterizedTest
+    @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            # fixed cost of the first, the next and later slices | per product | usual seconds | most seconds
-            1   | 0.5 | 0.5 | 0.007 | 4  | 4.5
-            9   | 0.5 | 0.5 | 0.007 | 4  | 9.5
-            1   | 0.5 | 0.5 | 0.030 | 4  | 7
-            0.5 | 0.5 | 5   | 0.007 | 15 | 17
-            10  | 10  | 10  | 0.007 | 30 | 32
+            # case | measured fixed cost of the first and of later slices | Magento's | per product | final size
+            usual shop                   | 1  | 1  | 0  | 0.007 | 500  | 500
+            one slow start               | 9  | 1  | 0  | 0.007 | 500  | 500
+            slice just under 30 s        | 1  | 1  | 0  | 0.057 | 500  | 500
+            slow shop                    | 1  | 1  | 0  | 0.2   | 100  | 145
+            huge changelog               | 6  | 6  | 0  | 0.007 | 1715 | 2200
+            growing outranks shrinking   | 20 | 20 | 0  | 0.03  | 1334 | 1700
+            fixed cost inside an indexer | 1  | 1  | 40 | 0.01  | 8200 | 10300
             """)
-    void sliceTakesFourSecondsOrThreeTimesItsFixedCost(
-            String first, String early, String late, String perProduct, double usual, double most) throws Exception {
+    void sizeChangesOnlyForSlowSlicesAndHighFixedCosts(
+            String name, String first, String later, String hidden, String perProduct, int least, int most)
+            throws Exception {
         assumeTrue(new ProcessBuilder("sh", "-c", "command -v php").start().waitFor() == 0, "needs php");
-        Process php = new ProcessBuilder("php", "-r", MODEL, "--", first, early, late, perProduct)
+        Process php = new ProcessBuilder("php", "-r", MODEL, "--", first, later, hidden, perProduct)
                 .redirectErrorStream(true)
                 .start();
 
-        List<Double> seconds = new String(php.getInputStream().readAllBytes(), UTF_8)
-                .lines()
-                .map(Double::valueOf)
-                .toList();
-
-        assertThat(seconds).hasSize(39).allMatch(time -> time <= most);
-        assertThat(seconds.get(38)).isBetween(0.9 * usual, 1.1 * usual);
+        assertThat(new String(php.getInputStream().readAllBytes(), UTF_8))
+                .as(name)
+                .asInt()
+                .isBetween(least, most);
     }
 }

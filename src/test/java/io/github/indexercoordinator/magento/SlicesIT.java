@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.PhpRun;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backlog is indexed in slices. The first three have 20, 20 and 200 products, and their families. */
+/** A backlog is indexed in slices. The first two have 500 products, and their families. */
 @Tag("slow")
 final class SlicesIT extends PhpScriptFixture {
     private static final int BACKLOG = 1500;
@@ -29,11 +30,6 @@ final class SlicesIT extends PhpScriptFixture {
         sql("""
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
                 SELECT seq, CONCAT('sku-', seq), 1 FROM seq_201_to_9000""");
-    }
-
-    /** Changes the entities from 1 to {@code count}, in descending order. */
-    private void changeFirst(String view, int count) throws Exception {
-        sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d ORDER BY seq DESC".formatted(view, count));
     }
 
     private void changePrices() throws Exception {
@@ -70,7 +66,7 @@ final class SlicesIT extends PhpScriptFixture {
                         "purge cat_p_1500",
                         "index %s 750".formatted(PRICE));
         assertThat(output)
-                .containsPattern("slice 1: 21 indexed in .* s; remaining: %s 1479, %s 1479".formatted(PRICE, SEARCH));
+                .containsPattern("slice 1: 500 indexed in .* s; remaining: %s 1000, %s 1000".formatted(PRICE, SEARCH));
         assertThat(shop.database().ask("SELECT 1 FROM m2_%s_cl".formatted(PRICE)))
                 .hasSize(1);
         assertThat(shop.database().ask("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%progress'"))
@@ -88,7 +84,7 @@ final class SlicesIT extends PhpScriptFixture {
     @Test
     void newChangesJoinTheNextSlice() throws Exception {
         changePrices();
-        Process php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
         shop.change(PRICE, URGENT);
         sellOut(150);
         release(php);
@@ -107,14 +103,14 @@ final class SlicesIT extends PhpScriptFixture {
         changeFirst(PRICE, BACKLOG);
         scheduledRunAfterManualRebuild();
 
-        assertThat(indexed(PRICE).indexOf(URGENT)).isBetween(0, 20);
+        assertThat(indexed(PRICE).indexOf(URGENT)).isBetween(0, 500);
         assertThat(indexed(PRICE)).containsAll(ALL);
     }
 
     /** The rebuild has left rows below the view's version, which the run moves behind those of the shop. */
     private void scheduledRunAfterManualRebuild() throws Exception {
         sql("UPDATE m2_mview_state SET version_id = %d WHERE view_id = '%s'".formatted(BACKLOG, PRICE));
-        sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_2001_to_2100".formatted(PRICE));
+        sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_2001_to_2600".formatted(PRICE));
         shop.change(PRICE, URGENT);
         sql("REPLACE m2_flag VALUES ('indexer_coordinator_view_%s', '{\"processed\": 0}')".formatted(PRICE));
         assertThat(scheduledRun()).contains("1500 late changes recovered");
@@ -134,7 +130,7 @@ final class SlicesIT extends PhpScriptFixture {
         }
         scheduledRun();
         for (String view : List.of(PRICE, SEARCH)) {
-            assertThat(indexed(view)).containsAll(ALL).hasSizeLessThanOrEqualTo(BACKLOG + 21);
+            assertThat(indexed(view)).containsAll(ALL).hasSizeLessThanOrEqualTo(BACKLOG + 500);
         }
         assertThat(shop.trace())
                 .containsAll(ALL.stream().map(id -> "purge cat_p_" + id).toList());
@@ -152,11 +148,11 @@ final class SlicesIT extends PhpScriptFixture {
                 CREATE TRIGGER skipped AFTER UPDATE ON m2_mview_state FOR EACH ROW
                 INSERT INTO m2_skipped SELECT entity_id, NEW.version_id FROM m2_%1$s_cl
                 WHERE NEW.view_id = '%1$s' AND version_id > OLD.version_id AND version_id <= NEW.version_id""".formatted(PRICE));
-        Process php = holdAt("after-" + PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt("after-" + PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
 
         assertThat(shop.database().ask("SELECT entity_id FROM m2_skipped").stream()
                         .map(Integer::valueOf))
-                .hasSize(10)
+                .hasSize(250)
                 .isSubsetOf(indexed(PRICE));
         release(php);
         assertThat(shop.database()
@@ -170,18 +166,18 @@ final class SlicesIT extends PhpScriptFixture {
     void lateCommitDuringABacklogIsIndexed() throws Exception {
         MysqlProbe slow = beginChange(PRICE, URGENT);
         changePrices();
-        Process php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
         slow.tell("COMMIT");
         release(php);
 
         assertThat(indexed(PRICE)).containsOnlyOnce(URGENT);
-        assertThat(indexed(PRICE).indexOf(URGENT)).isLessThan(50);
+        assertThat(indexed(PRICE).indexOf(URGENT)).isEqualTo(500);
     }
 
     @Test
     void rebuildDuringABacklogCoversItsRest() throws Exception {
         changeFirst(PRICE, BACKLOG);
-        Process php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
         shop.setStatus(PRICE, "invalid");
         run(0, PhpScript.REINDEX_INVALID, PRICE);
         shop.change(PRICE, URGENT);
@@ -207,22 +203,24 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void onlySearchKeepsTheCategoriesBetweenSlices() throws Exception {
-        shop.set("loads-categories", "yes");
-        changePrices();
+    void searchReadsCategoryNamesInBatchesUnlessAnExtensionHasReplacedItsClass() throws Exception {
+        shop.set("categories-of-search", "3 4 1000");
+        changeFirst(SEARCH, 10);
+        watchRun();
+        assertThat(count("categories listed-3 listed-4 loaded-1000")).isEqualTo(10);
+        assertThat(count("read categories of store 1")).isEqualTo(2);
 
-        long slices =
-                watchRun().lines().filter(line -> line.startsWith("slice ")).count();
-
-        assertThat(count(SEARCH + " loads the categories")).isOne();
-        assertThat(count(PRICE + " loads the categories")).isEqualTo(slices).isGreaterThan(2);
+        shop.set("search-index", "replaced");
+        shop.change(SEARCH, 1);
+        watchRun();
+        assertThat(count("categories loaded-3 loaded-4 loaded-1000")).isOne();
     }
 
     @Test
     void viewThatFailsCatchesUpWithinTheRunAfterAMinute() throws Exception {
         changePrices();
         shop.set("fault-before-" + SEARCH, "logged-timeout");
-        Process php = holdAt("purge", PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt("purge", PhpScript.UPDATE_VIEWS, "--views-only");
         shop.set("time", "1900000060");
         release(php);
 
@@ -232,7 +230,7 @@ final class SlicesIT extends PhpScriptFixture {
     @Test
     void runEndsAfterAMinuteOnceItsOwnChangesAreIndexed() throws Exception {
         changeFirst(GRID, 600);
-        Process php = holdAt(GRID, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt(GRID, PhpScript.UPDATE_VIEWS, "--views-only");
         shop.set("time", "1900000060");
         sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_10001_to_60000".formatted(GRID));
         release(php);
@@ -284,7 +282,7 @@ final class SlicesIT extends PhpScriptFixture {
                 CREATE TRIGGER children AFTER DELETE ON m2_catalogrule_product_cl FOR EACH ROW
                 INSERT INTO m2_catalog_product_price_cl (entity_id)
                 VALUES (OLD.entity_id + 2000), (OLD.entity_id + 4000), (OLD.entity_id + 6000)""");
-        Process php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
         shop.set("time", "1900000060");
         release(php);
 
@@ -299,7 +297,7 @@ final class SlicesIT extends PhpScriptFixture {
 
         watchRun();
 
-        assertThat(indexed(SEARCH).indexOf(750)).isBetween(0, 22);
+        assertThat(indexed(SEARCH).indexOf(750)).isBetween(0, 500);
     }
 
     @Test
@@ -321,7 +319,8 @@ final class SlicesIT extends PhpScriptFixture {
 
     @Test
     void killedInventoryUpdateRepeatsOnlyItsSliceInOtherViews() throws Exception {
-        sql("INSERT INTO m2_inventory_cl (entity_id) SELECT seq FROM seq_501_to_2000");
+        // The first slice takes the oldest 250 source items, of which only the last ten belong to products.
+        sql("INSERT INTO m2_inventory_cl (entity_id) SELECT seq FROM seq_261_to_2000");
         shop.set("fault-inventory", "kill");
         run(KILLED, PhpScript.UPDATE_VIEWS, "--views-only");
 

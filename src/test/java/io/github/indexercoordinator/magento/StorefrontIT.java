@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.PhpRun;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -55,7 +56,7 @@ final class StorefrontIT extends PhpScriptFixture {
         shop.change("catalogrule_product", 7);
         shop.change(SEARCH, 1);
         shop.set("search", BLOCKED);
-        Process php = holdAt("catalogrule_product", PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt("catalogrule_product", PhpScript.UPDATE_VIEWS, "--views-only");
 
         shop.set("category-7", "sale");
         shop.change("catalogrule_product", 7);
@@ -107,6 +108,20 @@ final class StorefrontIT extends PhpScriptFixture {
 
         assertThat(indexed(SEARCH)).containsExactly(queued);
         assertThat(indexed("catalogrule_product")).containsExactly(queued);
+    }
+
+    @Test
+    void labelThatIsCreatedAfterDocumentsWereComparedReachesSearch() throws Exception {
+        shop.change("inventory", 501);
+        shop.change(PRICE, 5);
+        PhpRun php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
+        shop.set("labels", "{\"7\": \"teal\"}");
+        shop.change(SEARCH, 7);
+        release(php);
+        watchRun();
+
+        assertThat(shop.trace()).contains("label 7 teal");
+        assertThat(indexed(SEARCH)).containsOnlyOnce(5);
     }
 
     @ParameterizedTest

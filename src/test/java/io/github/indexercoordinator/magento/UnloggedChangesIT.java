@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.PhpRun;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Stream;
@@ -353,10 +354,10 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_category_product_index_store2 LIKE m2_catalog_category_product_index_store1;
                 CREATE TABLE m2_catalogrule SELECT 1 AS is_active, 'category_ids' AS conditions_serialized""");
         shop.change(tree, 4);
-        Process php = holdAt(tree, PhpScript.UPDATE_VIEWS, "--views-only");
+        PhpRun php = holdAt(tree, PhpScript.UPDATE_VIEWS, "--views-only");
         sql("INSERT INTO m2_catalog_category_product_index_store1 VALUES (9, 7, 0, 0)");
         if (killed) {
-            php.destroyForcibly().waitFor();
+            php.kill();
             watchRun();
         } else {
             release(php);

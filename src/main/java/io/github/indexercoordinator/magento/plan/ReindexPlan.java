@@ -46,6 +46,7 @@ final class ReindexPlan implements RunPlan {
 
     private volatile ReindexCommand command;
     private volatile OutputSigns signs = new OutputSigns();
+    private volatile Passes passes = new Passes();
     private volatile Map<String, IndexerState> before = Map.of();
     private volatile Instant begun = Instant.EPOCH;
     private volatile RetryBackoff backoff = RetryBackoff.NONE;
@@ -168,17 +169,20 @@ final class ReindexPlan implements RunPlan {
     private Next reindex(Duration delay) {
         signs = new OutputSigns();
         begun = clock.instant();
-        List<String> words = pollingStatus ? command.status() : command.words();
-        return new Next.Command(
-                cronInterpreter
-                        .map(php -> PhpScript.REINDEX_INVALID.command(php, new TreeSet<>(related)))
-                        .orElse(words),
-                delay);
+        passes = new Passes();
+        return new Next.Command(words(), delay);
+    }
+
+    private List<String> words() {
+        return cronInterpreter
+                .map(php -> PhpScript.REINDEX_INVALID.command(php, new TreeSet<>(related)))
+                .orElse(pollingStatus ? command.status() : command.words());
     }
 
     @Override
     public void onOutput(String line) {
         signs.add(line);
+        passes.onOutput(line);
     }
 
     @Override
@@ -219,6 +223,14 @@ final class ReindexPlan implements RunPlan {
     }
 
     private Future<Next> cronJobEnded(int exitCode) {
+        Optional<Next> unfinished = passes.ended(exitCode, words());
+        if (unfinished.isPresent() && !signs.all().contains(OutputSigns.Sign.CRON_DISABLED)) {
+            // A deployment waits for the whole rebuild, so the run does not yield between two indexes.
+            return Future.succeededFuture(
+                    unfinished.get() instanceof Next.Command pass
+                            ? new Next.Command(pass.words(), pass.delay())
+                            : unfinished.get());
+        }
         if (exitCode == 0) {
             return Future.succeededFuture(done(Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN), exitCode));
         }

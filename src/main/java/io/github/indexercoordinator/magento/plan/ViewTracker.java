@@ -21,12 +21,10 @@ final class ViewTracker implements RunPlan {
             Pattern.compile("[\\w.-]+: error: (not updated|postponed by lock waits) for \\d+ min.*");
 
     private static final Pattern POSTPONED = Pattern.compile("([\\w.-]+): postponed to the next scheduled run.*");
-    private static final Pattern SLICE = Pattern.compile("slice \\d+: .*; remaining: .*");
 
     private final RunPlan plan;
     private final RunStart run;
     private final Map<String, String> views;
-    private final OutputSigns signs = new OutputSigns();
 
     private final Set<String> begun = new HashSet<>();
     private final Set<String> completed = new HashSet<>();
@@ -51,7 +49,6 @@ final class ViewTracker implements RunPlan {
     @Override
     public synchronized void onOutput(String line) {
         plan.onOutput(line);
-        signs.add(line);
         overdue |= OVERDUE.matcher(line).matches();
         Matcher postponement = POSTPONED.matcher(line);
         if (postponement.matches()) {
@@ -73,15 +70,18 @@ final class ViewTracker implements RunPlan {
     }
 
     @Override
-    public boolean savesProgress(String line) {
-        return SLICE.matcher(line).matches();
+    public Future<Next> ended(int exitCode) {
+        return plan.ended(exitCode).map(this::notePurge);
     }
 
-    @Override
-    public synchronized Future<Next> ended(int exitCode) {
-        boolean succeeded = exitCode == 0 && !signs.all().contains(OutputSigns.Sign.CRON_DISABLED);
-        purged = (succeeded || overdue) && run.run().info().origin() != TriggerOrigin.CHANGELOG;
-        return plan.ended(exitCode);
+    /** Only the last pass of a scheduled run purges all tags. */
+    private synchronized Next notePurge(Next next) {
+        purged = next instanceof Next.Done done
+                && (done.result().succeeded()
+                        || overdue
+                        || done.result().detail().equals(Verdict.NO_DATABASE.detail()))
+                && run.run().info().origin() != TriggerOrigin.CHANGELOG;
+        return next;
     }
 
     @Override

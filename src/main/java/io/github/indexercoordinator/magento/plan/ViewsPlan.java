@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Brings the views of all indexers up to date, beside whatever is reindexed in full: Magento suspends the views of that itself. Its command
- * is {@code php} with a text of ours, for Magento's command line can do this only together with full reindexes.
+ * Updates the views of all indexers in one or more {@link Passes}, also while an index is being rebuilt: Magento
+ * suspends that index's view itself. Magento's command line can update views only together with rebuilds.
  */
 final class ViewsPlan implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsPlan.class);
@@ -30,6 +31,7 @@ final class ViewsPlan implements RunPlan {
     private final Set<String> indexers;
     private final IndexerStates states;
     private final OutputSigns signs = new OutputSigns();
+    private final Passes passes = new Passes();
     private final Set<String> repaired = new ConcurrentSkipListSet<>();
     private final Runnable reported;
     private final boolean viewsOnly;
@@ -59,13 +61,13 @@ final class ViewsPlan implements RunPlan {
 
     @Override
     public Future<Next> begin() {
-        return next(new StaleMarkRule(run.repeats(), run.before().info()));
+        return next(new StaleMarkRule(run.repeats(), run.before().info()), command());
     }
 
-    private Future<Next> next(StaleMarkRule rule) {
+    private Future<Next> next(StaleMarkRule rule, List<String> command) {
         return states.ofViews(indexers)
                 .compose(views -> repair(views, rule))
-                .map(done -> new Next.Command(command(), Duration.ZERO));
+                .map(done -> new Next.Command(passes.begin(command), Duration.ZERO));
     }
 
     /** Magento passes over a view that is marked as being worked on, for ever. It goes on where it was. */
@@ -87,11 +89,12 @@ final class ViewsPlan implements RunPlan {
                 .otherwiseEmpty();
     }
 
-    private List<String> command() {
+    private List<String> command(String... options) {
         List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.expand(words));
         if (viewsOnly) {
             command.add("--views-only");
         }
+        command.addAll(List.of(options));
         whenBehind.forEach((indexer, changes) -> command.add(indexer + "=" + changes));
         return command;
     }
@@ -99,15 +102,20 @@ final class ViewsPlan implements RunPlan {
     @Override
     public void onOutput(String line) {
         signs.add(line);
+        passes.onOutput(line);
     }
 
     @Override
     public Future<Next> ended(int exitCode) {
         if (!again && RunResult.of(exitCode).signal().isPresent()) {
             again = true; // a price should not wait for the next minute as well
-            return next(new StaleMarkRule(true, run.before().info()));
+            return next(new StaleMarkRule(true, run.before().info()), command("--after-crash"));
         }
         Verdict verdict = Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN);
+        Optional<Next> unfinished = passes.ended(exitCode, command());
+        if (unfinished.isPresent() && verdict != Verdict.CRON_DISABLED) {
+            return Future.succeededFuture(unfinished.get());
+        }
         if (verdict == Verdict.SUCCEEDED && states.equals(IndexerStates.UNKNOWN)) {
             verdict = Verdict.NO_DATABASE;
         }

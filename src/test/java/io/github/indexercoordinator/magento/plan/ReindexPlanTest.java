@@ -307,7 +307,7 @@ final class ReindexPlanTest {
         ViewsPlan plan = new ViewsPlan(run(killed()), List.of("php"), Set.of("stock"), Map.of(), new Shop(), () -> {});
         assertEquals(List.of("php"), words(plan.begin().result()));
         views.put("stock", new IndexerState("working", "2026-11-30 10:00:01"));
-        assertEquals(List.of("php"), words(plan.ended(137).result()));
+        assertEquals(List.of("php", "--after-crash"), words(plan.ended(137).result()));
         assertEquals("idle", Objects.requireNonNull(views.get("stock")).status());
         assertEquals(
                 new Next.Done(new RunResult(137, false, Optional.empty(), List.of("grid", "stock"))),

@@ -1,0 +1,80 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.indexer.RunPlan;
+import io.github.indexercoordinator.indexer.RunPlan.Next;
+import io.github.indexercoordinator.indexer.RunResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the PHP processes of one run. Each reports whether it is the last, or which state the next one needs, in a
+ * line that {@code Pass.php} prints. The node does not interpret that state. Thread-safe.
+ */
+public final class Passes {
+    /** Recovery, retries and postponed views need about ten in a row at most. */
+    private static final int MAX_WITHOUT_PROGRESS = 20;
+
+    private static final int UNFINISHED = 75;
+    /** May follow output of an extension that has not ended its line. */
+    private static final Pattern REPORT = Pattern.compile(
+            Pattern.quote(RunPlan.CONTROL_PREFIX) + "(?:connected|(last)|next ([01]) (\\d) ([A-Za-z0-9+/=]+))]\\s*$");
+
+    private record Request(boolean followsProgress, Duration delay) {}
+
+    private List<String> state = List.of();
+    private @Nullable Request request;
+    private boolean last;
+    /** If a wrapper hides the output, the exit code is the only report. */
+    private boolean outputIsVisible;
+
+    private int withoutProgress;
+
+    /** Begins a pass, and returns its command with the latest state. */
+    public synchronized List<String> begin(List<String> command) {
+        request = null;
+        last = false;
+        return Stream.concat(command.stream(), state.stream()).toList();
+    }
+
+    /** Receives a line of the current pass. */
+    public synchronized void onOutput(String line) {
+        Matcher report = REPORT.matcher(line);
+        if (!report.find()) {
+            return;
+        }
+        outputIsVisible = true;
+        last = report.group(1) != null;
+        request = null;
+        if (report.group(4) != null) {
+            request = new Request(report.group(2).equals("1"), Duration.ofSeconds(Long.parseLong(report.group(3))));
+            state = List.of("--state=" + report.group(4));
+        }
+    }
+
+    /** The next pass or the run's failure. Empty if the pass was the last or has died, so that its exit code counts. */
+    public synchronized Optional<Next> ended(int exitCode, List<String> command) {
+        // A wrapper with a pipe may replace the exit code with 0.
+        if (exitCode != 0 && exitCode != UNFINISHED) {
+            return Optional.empty();
+        }
+        Request next = request;
+        if (next == null) {
+            return exitCode == 0 && (last || !outputIsVisible)
+                    ? Optional.empty()
+                    : failure(exitCode, "PHP did not report the end of its work; the command must pass on its output");
+        }
+        withoutProgress = next.followsProgress() ? 0 : withoutProgress + 1;
+        return withoutProgress >= MAX_WITHOUT_PROGRESS
+                ? failure(exitCode, withoutProgress + " PHP processes in a row made no progress; read the run's output")
+                : Optional.of(new Next.Command(begin(command), next.delay(), next.followsProgress()));
+    }
+
+    private static Optional<Next> failure(int exitCode, String detail) {
+        return Optional.of(new Next.Done(new RunResult(exitCode, false, Optional.of(detail), List.of())));
+    }
+}

@@ -1,0 +1,242 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\View;
+
+use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
+use IndexerCoordinator\Cron\Changelog\CompleteBatches;
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Changelog\Views;
+use IndexerCoordinator\Cron\Purge\PurgeJournal;
+use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
+use IndexerCoordinator\Cron\Repair\UnloggedChanges;
+use IndexerCoordinator\Cron\Search\RejectedProducts;
+use IndexerCoordinator\Cron\Shop\Pass;
+use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\RunState;
+use IndexerCoordinator\Cron\Slice\Slices;
+use Throwable;
+
+/**
+ * One pass of index_cron. Like a process of cron, it updates each view at most once, in order, and then purges once.
+ * It updates one view at a time, so that a failure or a lock wait affects only that view.
+ */
+final class ViewsPass
+{
+    /** A view that lock waits have postponed for this many seconds fails the run. */
+    private const MAX_POSTPONEMENT = 600;
+
+    /** A view that still fails this many seconds after it was postponed fails the run. A restart takes less. */
+    private const MAX_FAILURE = 60;
+
+    private const MAX_ERROR_BYTES = 500;
+
+    /** Seconds after which a run with a backlog does the work of the scheduled run that it keeps out. */
+    private const SCHEDULE_INTERVAL = 60;
+
+    private Views $views;
+    private ViewDependencies $dependencies;
+    private PurgeJournal $journal;
+    private LockWaits $waits;
+
+    /** @param bool $scheduled false for the frequent runs that magento.watch triggers */
+    public function __construct(private Shop $shop, private RunState $state, private bool $scheduled)
+    {
+        $this->waits = new LockWaits($shop, $state);
+        $this->journal = new PurgeJournal($shop);
+        $this->views = new Views($shop, SelectedViews::install($shop));
+        $this->dependencies = new ViewDependencies($shop, $this->views);
+        if ($state->startedAt === null) {
+            $state->startedAt = $shop->now();
+            $state->scheduledAt = $scheduled ? null : $state->startedAt;
+            $state->blocked = array_keys($this->postponed());
+        }
+    }
+
+    /** Returns the next pass, or whether the run has succeeded. */
+    public function run(BacklogLimits $limits, bool $followsCrash): Pass|bool
+    {
+        $state = $this->state;
+        $startup = microtime(true) - $_SERVER['REQUEST_TIME_FLOAT'];
+        if ($this->journal->recover($this->views, $this->dependencies->interrupted(...)) || $followsCrash) {
+            // The killed pass could not report what it has made due. Its view may kill the next one too, so purge now.
+            [$state->due, $state->heads, $state->only] = [[], [], null];
+            $this->purgeBeforeNextPass(repeats: true);
+            return new Pass((array) $state, followsProgress: false);
+        }
+        $isNewMinute = $state->retries === 0 && $state->only === null && $state->scheduledAt !== null
+            && $this->shop->now() - $state->scheduledAt >= self::SCHEDULE_INTERVAL;
+        if ($isNewMinute || $state->scheduledAt === null) {
+            $this->prepare();
+        }
+
+        $slices = $this->updateViews($limits);
+        $continues = $slices->continues();
+        // Postponed views come after all others, so that none of those waits for them.
+        $only = $state->retries > 0 ? $state->only : $this->viewsToResume();
+        $repeats = $state->retries > 0 || $only !== null;
+        $isLast = !$continues && !$repeats;
+
+        $isLast ? $this->journal->purge(withCategories: $this->scheduled) : $this->purgeBeforeNextPass($repeats);
+        $progressed = $slices->end($continues, $startup);
+        if ($isNewMinute || ($isLast && $this->scheduled)) {
+            $this->step('cleanup', $this->cleanUp(...));
+        }
+        [$state->only, $state->heads] = [$only, $repeats ? [] : $state->heads];
+        $delay = $this->scheduled && $state->retries > 0 ? 1 : 0;
+        return $isLast ? !$this->reportFailures() : new Pass((array) $state, $progressed, $delay);
+    }
+
+    /** The work that scheduled runs do before the views. */
+    private function prepare(): void
+    {
+        $this->state->scheduledAt = $this->shop->now();
+        $this->state->blocked = [];
+        $this->state->lockTimedOut = false;
+        $this->step('shop report', (new ShopReport($this->shop))->publish(...));
+        foreach ((new UnloggedChanges($this->shop, $this->views))->searches() as $name => $search) {
+            $this->step($name, $search);
+        }
+    }
+
+    /** A step that fails is repeated in the next minute. It fails the run, but does not stop the views. */
+    private function step(string $name, callable $work): void
+    {
+        try {
+            $work();
+        } catch (Throwable $error) {
+            $this->shop->database->rollBack();
+            $this->shop->report($name, $error);
+            $this->state->failed[$name] = Shop::printable(Shop::describe($error), self::MAX_ERROR_BYTES / 2);
+        }
+    }
+
+    private function updateViews(BacklogLimits $limits): Slices
+    {
+        // After the report, which would take our walkers for those of an extension.
+        CompleteBatches::install($this->shop);
+        ChangelogWalk::install($this->shop);
+        $state = $this->state;
+        $queues = $state->only === null
+            ? array_diff_key($this->views->queues, $this->postponed())
+            : array_intersect_key($this->views->queues, array_flip(array_diff($state->only, $state->blocked)));
+        $slices = new Slices($this->shop, $this->views, $queues, $state);
+        $updater = new ViewUpdater($this->shop, $this->views, $this->dependencies, $slices, $this->journal, $limits);
+        $isLast = $state->retries >= ($this->scheduled ? 2 : 1);
+        $failed = array_filter($queues, fn (ViewQueue $queue): bool => !$this->attempt($updater, $queue, $isLast));
+        $state->retries = $failed ? $state->retries + 1 : 0;
+        return $slices;
+    }
+
+    /** @return list<string>|null the postponed views that were not tried in this minute, and their dependents */
+    private function viewsToResume(): ?array
+    {
+        $ids = [];
+        foreach (array_diff_key($this->views->queues, array_flip($this->state->blocked)) as $id => $queue) {
+            if ($queue->record->postponedSince !== null || array_intersect($this->views->sourcesOf($id), $ids)) {
+                $ids[] = $id;
+            }
+        }
+        return $ids ?: null;
+    }
+
+    /** A cache that is down must not stop indexing. The last pass purges the same tags, or fails the run. */
+    private function purgeBeforeNextPass(bool $repeats): void
+    {
+        try {
+            $this->journal->purge(repeats: $repeats);
+        } catch (Throwable $error) {
+            $this->shop->database->rollBack();
+            echo "cannot complete the pending purges yet: {$error->getMessage()}\n";
+        }
+    }
+
+    /** The work that scheduled runs do after the views. */
+    private function cleanUp(): void
+    {
+        // Called for its plugins only. With a view, it would delete late rows along with the processed ones.
+        SelectedViews::select([]);
+        $this->shop->runJob(Shop::CLEAN_CHANGELOGS, time());
+        (new RejectedProducts($this->shop))->review();
+        (new LeftoverRuleTables($this->shop))->drop();
+        $this->step('rule groups', $this->refillRuleGroups(...));
+    }
+
+    private function refillRuleGroups(): void
+    {
+        try {
+            $this->waits->limit(null, fn () => RuleGroupRefill::performIfDue($this->shop));
+        } catch (Throwable $error) {
+            // The refill stays due, and a lock conflict passes by itself.
+            if (!$this->waits->isTimeout($error) && !$this->waits->isDeadlock($error)) {
+                throw $error;
+            }
+            echo "rule groups: postponed to the next scheduled run, because another transaction holds a lock\n";
+        }
+    }
+
+    /** @return array<string, ViewQueue> */
+    private function postponed(): array
+    {
+        return array_filter($this->views->queues, fn (ViewQueue $queue): bool => isset($queue->record->postponedSince));
+    }
+
+    /** Returns false if the view must be tried again in the next pass. */
+    private function attempt(ViewUpdater $updater, ViewQueue $queue, bool $isLast): bool
+    {
+        $record = $queue->record;
+        try {
+            $this->waits->limit($record->postponedSince, fn () => $updater->update($queue));
+            $record->postponedSince = $record->lastingError = null;
+            $record->save();
+            return true;
+        } catch (Throwable $error) {
+            $locked = $this->waits->isTimeout($error) || ($isLast && $this->waits->isDeadlock($error));
+            if (!$locked) {
+                $this->shop->report($queue->id, $error);
+            }
+            if ($locked || $isLast) {
+                $this->postpone($queue, $locked ? null : $error);
+            }
+            $record->save();
+            return $locked || $isLast;
+        }
+    }
+
+    /** @param Throwable|null $error null for a lock wait */
+    private function postpone(ViewQueue $queue, ?Throwable $error): void
+    {
+        $this->state->blocked[] = $queue->id;
+        unset($this->state->due[$queue->id]);
+        $since = $queue->record->postponedSince ??= $this->shop->now();
+        if ($error !== null && $this->shop->now() - $since >= self::MAX_FAILURE) {
+            $queue->record->lastingError = Shop::printable(Shop::describe($error), self::MAX_ERROR_BYTES);
+        }
+        $reason = $error === null ? 'another transaction holds a lock' : 'it has failed';
+        echo "$queue->id: postponed to the next scheduled run, because $reason\n";
+    }
+
+    /** Returns whether the run fails. An overdue view fails frequent runs too, or each would resolve the problem. */
+    private function reportFailures(): bool
+    {
+        // The node quotes the end of the output, and many slices may have followed the error.
+        foreach ($this->state->slices > 0 ? $this->state->failed : [] as $step => $error) {
+            echo "$step: error: $error\n";
+        }
+        $overdue = false;
+        foreach ($this->postponed() as $id => $queue) {
+            $seconds = $this->shop->now() - $queue->record->postponedSince;
+            $minutes = intdiv($seconds, 60);
+            if ($queue->record->lastingError !== null) {
+                $overdue = true;
+                echo "$id: error: not updated for $minutes min: {$queue->record->lastingError}\n";
+            } elseif ($seconds >= self::MAX_POSTPONEMENT) {
+                $overdue = true;
+                echo "$id: error: postponed by lock waits for $minutes minutes;"
+                    . " look for a long transaction in information_schema.INNODB_TRX\n";
+            }
+        }
+        return $overdue || $this->state->failed;
+    }
+}

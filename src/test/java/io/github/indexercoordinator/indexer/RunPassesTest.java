@@ -1,0 +1,221 @@
+package io.github.indexercoordinator.indexer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.lock.AwaitedByRun;
+import io.github.indexercoordinator.lock.Interruptions;
+import io.github.indexercoordinator.lock.Reservation;
+import io.github.indexercoordinator.lock.SavedProgress;
+import io.github.indexercoordinator.magento.plan.MagentoPlans;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
+import io.github.indexercoordinator.testing.FakeSessions;
+import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
+import io.github.indexercoordinator.testing.VirtualFleet;
+import io.vertx.core.Future;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A run of Magento's view updates that takes several passes, with scripted commands. */
+final class RunPassesTest {
+    private static final String SLICE = "[indexer-coordinator:next 1 0 c3RhdGU=]";
+    private static final String RETRY = "[indexer-coordinator:next 0 0 c3RhdGU=]";
+    private static final String LAST = "[indexer-coordinator:last]";
+
+    private final VirtualFleet fleet;
+
+    RunPassesTest(@TempDir Path folder) {
+        fleet = new VirtualFleet(
+                folder,
+                (root, discover) -> {
+                    throw new AssertionError("not needed");
+                },
+                configuration -> new MagentoPlans(
+                        () -> new ShopJobs(configuration, name -> Future.failedFuture("not needed")),
+                        Optional.empty(),
+                        job -> Future.succeededFuture(false),
+                        () -> {},
+                        InstantSource.system(),
+                        new Random(1)));
+    }
+
+    private Command startRun(String onInterrupt) throws Exception {
+        fleet.start(
+                "jobs: { views: { command: [php, update-views.php], onInterrupt: %s } }".formatted(onInterrupt),
+                "web1");
+        fleet.trigger("web1", "views", "first");
+        return fleet.command(0);
+    }
+
+    private void reserveForDeployment() {
+        fleet.store().held(Reservation.FLEET, "shell:1:0000000000000099", Duration.ofSeconds(30));
+    }
+
+    private void endPass(int number, String report) {
+        fleet.command(number).print(report);
+        fleet.command(number).exit(report.equals(LAST) ? 0 : 75);
+    }
+
+    @Test
+    void endOfASliceReachesTheLedger() throws Exception {
+        startRun("repeat");
+        endPass(0, RETRY);
+        fleet.advanceSeconds(100);
+        assertThat(SavedProgress.of(fleet.ledger("views"))).isEmpty();
+
+        Instant now = fleet.wallClock().instant();
+        endPass(1, SLICE);
+        fleet.advanceSeconds(60);
+
+        assertThat(SavedProgress.of(fleet.ledger("views"))).contains(now);
+    }
+
+    @Test
+    void thousandsOfPassesAreOneRun() throws Exception {
+        startRun("repeat");
+        for (int pass = 0; pass < 3000; pass++) {
+            endPass(pass, SLICE);
+        }
+        endPass(3000, LAST);
+
+        assertThat(fleet.published("lock-won", "indexer")).hasSize(1);
+        assertThat(fleet.published("released", "detail")).containsExactly("no-database");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"repeat", "fail"})
+    void runYieldsToDeploymentsBetweenSlicesAndIsNotCountedAsInterrupted(String onInterrupt) throws Exception {
+        startRun(onInterrupt);
+
+        for (int run = 0; run < 4; run++) {
+            reserveForDeployment();
+            endPass(run, SLICE);
+            assertThat(fleet.command(run).stopped().isComplete()).isFalse();
+
+            fleet.advanceSeconds(29);
+            assertThat(fleet.runs()).hasSize(run + 1);
+            fleet.advanceSeconds(5);
+            assertThat(fleet.runs()).hasSize(run + 2);
+        }
+
+        assertThat(fleet.published("released", "outcome")).containsOnly("interrupted");
+        assertThat(Interruptions.of(fleet.ledger("views"))).isZero();
+    }
+
+    /** It would start again at once, and the deployment would still wait for the run that awaits it. */
+    @Test
+    void runThatAnotherRunAwaitsDoesNotYield() throws Exception {
+        startRun("repeat");
+        assertThat(AwaitedByRun.mark(fleet.operations(), "views").succeeded()).isTrue();
+        fleet.advanceSeconds(60);
+        reserveForDeployment();
+
+        endPass(0, SLICE);
+
+        assertThat(fleet.runs()).hasSize(2);
+        assertThat(fleet.published("released", "outcome")).isEmpty();
+    }
+
+    @Test
+    void runWithoutAFurtherSliceDoesNotYield() throws Exception {
+        startRun("repeat");
+        reserveForDeployment();
+
+        endPass(0, RETRY);
+        endPass(1, LAST);
+
+        assertThat(fleet.published("released", "detail")).containsExactly("no-database");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 75})
+    void passThatDoesNotReportItsEndFailsTheRun(int exitCode) throws Exception {
+        startRun("repeat");
+        endPass(0, SLICE);
+
+        fleet.command(1).exit(exitCode);
+
+        assertThat(fleet.published("released", "detail"))
+                .singleElement()
+                .asString()
+                .contains("did not report");
+    }
+
+    @Test
+    void reportIsFoundBehindOtherOutputAndAWrappersExitCode() throws Exception {
+        startRun("repeat").print("an extension's text" + SLICE + "\r");
+
+        fleet.command(0).exit(0);
+
+        assertThat(fleet.runs()).hasSize(2);
+    }
+
+    @Test
+    void passesWithoutProgressAreBounded() throws Exception {
+        startRun("repeat");
+        for (int pass = 0; pass < 30; pass++) {
+            endPass(pass, pass == 9 ? SLICE : RETRY);
+        }
+
+        assertThat(fleet.runs()).hasSize(30);
+        assertThat(fleet.published("released", "detail"))
+                .singleElement()
+                .asString()
+                .contains("no progress");
+    }
+
+    @Test
+    void passAfterAKilledOneWaitsUntilItsStatementsHaveEnded() throws Exception {
+        var database = new FakeSessions() {
+            private boolean rolledBack;
+
+            @Override
+            public Future<Remaining> kill(Set<Session> own) {
+                return rolledBack ? Future.succeededFuture(Remaining.NONE) : super.kill(own);
+            }
+        };
+        killFirstPass(database);
+        fleet.advanceSeconds(2);
+        assertThat(database.killed).hasSize(1);
+        assertThat(fleet.runs()).hasSize(1);
+
+        database.rolledBack = true;
+        fleet.advanceSeconds(1);
+
+        assertThat(fleet.runs()).hasSize(2);
+        assertThat(fleet.published("released", "outcome")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void runFailsIfTheStatementsOfAKilledPassMayStillRun(boolean behindProxy) throws Exception {
+        FakeSessions database = new FakeSessions();
+        database.behindProxy = behindProxy;
+        killFirstPass(database);
+
+        fleet.advanceSeconds(15);
+        assertThat(fleet.store().owner("views")).startsWith("web1");
+        fleet.advanceSeconds(120);
+
+        assertThat(fleet.runs()).hasSize(1);
+        assertThat(fleet.published("released", "outcome")).containsExactly("failed");
+    }
+
+    /** The pass dies before the first heartbeat. */
+    private void killFirstPass(FakeSessions database) throws Exception {
+        fleet.useDatabase(database);
+        Command pass = startRun("repeat");
+        pass.connect(3306);
+        pass.print(RunPlan.CONNECTED);
+        pass.exit(137);
+    }
+}

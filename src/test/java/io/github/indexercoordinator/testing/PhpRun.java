@@ -1,0 +1,85 @@
+package io.github.indexercoordinator.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.indexercoordinator.indexer.RunPlan;
+import io.github.indexercoordinator.indexer.RunPlan.Next;
+import io.github.indexercoordinator.magento.plan.Passes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the passes of a PHP program in the background, as a node does, but without delays or a restart after a kill. */
+public final class PhpRun {
+    private static final int KILLED = 137;
+
+    private final StringBuilder output = new StringBuilder();
+    private final FutureTask<Integer> exitCode;
+    private @Nullable Process php;
+    private boolean killed;
+
+    public PhpRun(List<String> command, Path root) {
+        this(command, root, Integer.MAX_VALUE);
+    }
+
+    /** Ends after that many passes, as a run that yields does. */
+    public PhpRun(List<String> command, Path root, int maxPasses) {
+        exitCode = new FutureTask<>(() -> run(command, root, maxPasses));
+        new Thread(exitCode, "php-run").start();
+    }
+
+    private int run(List<String> command, Path root, int maxPasses) throws Exception {
+        Passes passes = new Passes();
+        Optional<Process> pass = start(command, root);
+        for (int number = 1; pass.isPresent(); number++) {
+            pass.get().inputReader(UTF_8).lines().forEach(line -> {
+                passes.onOutput(line);
+                output.append(line.startsWith(RunPlan.CONTROL_PREFIX) ? "" : line + "\n");
+            });
+            int code = pass.get().waitFor();
+            Optional<Next> next = passes.ended(code, command);
+            if (next.isEmpty() || number == maxPasses) {
+                return code;
+            }
+            if (!(next.get() instanceof Next.Command further)) {
+                throw new AssertionError(next.get() + " after\n" + output);
+            }
+            pass = start(further.words(), root);
+        }
+        return KILLED;
+    }
+
+    private synchronized Optional<Process> start(List<String> words, Path root) throws IOException {
+        if (killed) {
+            return Optional.empty();
+        }
+        php = new ProcessBuilder(words)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .start();
+        return Optional.of(php);
+    }
+
+    /** Kills the current pass, and waits for its exit. */
+    public synchronized void kill() {
+        killed = true;
+        if (php != null) {
+            php.toHandle().destroyForcibly();
+            php.onExit().join();
+        }
+    }
+
+    /** Waits for the last pass. */
+    public int exitCode() throws Exception {
+        return exitCode.get();
+    }
+
+    /** Waits for the last pass. */
+    public String output() throws Exception {
+        exitCode.get();
+        return output.toString();
+    }
+}
