@@ -1,49 +1,133 @@
 package io.github.indexercoordinator.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.PhpRun;
 import io.github.indexercoordinator.testing.PhpShop;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A run of one version is killed in the middle of a backlog, and the other version finishes it. */
+/** A run of one version is killed or yields in the middle of a backlog, and the other version finishes it. */
 @Tag("slow")
 final class MagentoBacklogIT {
     private static final String PRICE = "catalog_product_price";
+    /** More than two slices. */
+    private static final int PRODUCTS = 1200;
+
+    private static final int UNFINISHED = 75;
+    private static final int KILLED = 137;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private PhpShop shop;
+
+    @BeforeEach
+    void createBacklog(@TempDir Path root) throws Exception {
+        shop = PhpShop.open("mixed_backlog", root);
+        shop.set("walker", "standard");
+        shop.addStorefront();
+        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d".formatted(PRICE, PRODUCTS));
+    }
 
     @ParameterizedTest
     @CsvSource({
-        "true, catalog_product_price",
-        "true, after-catalog_product_price",
-        "true, after-catalogsearch_fulltext",
-        "true, purge",
-        "false, after-catalog_product_price"
+        "V0_5, true, catalog_product_price",
+        "V0_5, true, after-catalog_product_price",
+        "V0_5, true, after-catalogsearch_fulltext",
+        "V0_5, true, purge",
+        "V0_5, false, after-catalog_product_price",
+        "V0_6, true, catalog_product_price",
+        "V0_6, true, after-catalog_product_price",
+        "V0_6, true, after-catalogsearch_fulltext",
+        "V0_6, true, purge",
+        "V0_6, false, catalog_product_price",
+        "V0_6, false, after-catalog_product_price",
+        "V0_6, false, after-catalogsearch_fulltext",
+        "V0_6, false, purge"
     })
-    void noChangeIsLost(boolean downgrade, String point, @TempDir Path root) throws Exception {
-        URL[] jar = {Release.V0_5.jar().toUri().toURL()};
-        PhpShop shop = PhpShop.open("mixed_backlog", root);
-        shop.set("walker", "standard");
-        shop.addStorefront();
-        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_800".formatted(PRICE));
+    void otherVersionTakesOverAfterAKill(Release release, boolean downgrade, String point) throws Exception {
         shop.set("fault-" + point, "kill");
+        runPasses(downgrade ? current() : released(release), 1, KILLED);
 
-        try (URLClassLoader classes = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
-            MagentoFlags released = new MagentoFlags(classes, shop);
-            MagentoFlags current = new MagentoFlags(getClass().getClassLoader(), shop);
-            (downgrade ? current : released).run(137, "UPDATE_VIEWS");
-            (downgrade ? released : current).run(0, "UPDATE_VIEWS");
+        assertCompletesBacklog(downgrade ? released(release) : current());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"V0_5, 1", "V0_6, 1", "V0_6, 2"})
+    void releaseTakesOverAfterACompletedPass(Release release, int passes) throws Exception {
+        runPasses(current(), passes, UNFINISHED);
+
+        assertCompletesBacklog(released(release));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"catalog_product_price, 1", "catalogsearch_fulltext, 3", "purge, 1"})
+    void releaseTakesOverARetryAPostponedViewOrAFailedPurge(String point, int passes) throws Exception {
+        shop.set("fault-" + point, "always-throw");
+        PhpRun php = new PhpRun(current(), shop.root(), passes);
+        assertThat(php.output()).containsAnyOf(point + ": error", "cannot complete the pending purges");
+        shop.set("fault-" + point, "");
+
+        assertCompletesBacklog(released(Release.V0_6));
+    }
+
+    @Test
+    void releaseTakesOverAfterARecoveryPass() throws Exception {
+        shop.set("fault-after-" + PRICE, "kill");
+        runPasses(current(), 1, KILLED);
+        runPasses(current(), 1, UNFINISHED);
+
+        assertCompletesBacklog(released(Release.V0_6));
+    }
+
+    /** A node of 0.6.0 yields by stopping PHP at the line of a slice. */
+    @Test
+    void currentVersionTakesOverAfterACompletedSlice() throws Exception {
+        Process php = new ProcessBuilder(released(Release.V0_6))
+                .directory(shop.root().toFile())
+                .redirectErrorStream(true)
+                .start();
+        try {
+            assertThat(php.inputReader(UTF_8).lines().anyMatch(line -> line.matches("slice 2: .*; remaining: .*")))
+                    .as("the second slice leaves a backlog")
+                    .isTrue();
+        } finally {
+            php.destroyForcibly().waitFor();
         }
 
+        assertCompletesBacklog(current());
+    }
+
+    private List<String> current() throws Exception {
+        return new MagentoFlags(getClass().getClassLoader(), shop).command("UPDATE_VIEWS");
+    }
+
+    private List<String> released(Release release) throws Exception {
+        URL[] jar = {release.jar().toUri().toURL()};
+        try (URLClassLoader classes = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
+            return new MagentoFlags(classes, shop).command("UPDATE_VIEWS");
+        }
+    }
+
+    private void runPasses(List<String> command, int maxPasses, int exitCode) throws Exception {
+        PhpRun php = new PhpRun(command, shop.root(), maxPasses);
+        assertThat(php.exitCode()).as(php.output()).isEqualTo(exitCode);
+    }
+
+    private void assertCompletesBacklog(List<String> command) throws Exception {
+        runPasses(command, Integer.MAX_VALUE, 0);
         for (String line : List.of("index " + PRICE + " ", "index catalogsearch_fulltext ", "purge cat_p_")) {
             assertThat(shop.trace())
-                    .containsAll(IntStream.rangeClosed(1, 800)
+                    .containsAll(IntStream.rangeClosed(1, PRODUCTS)
                             .mapToObj(id -> line + id)
                             .toList());
         }

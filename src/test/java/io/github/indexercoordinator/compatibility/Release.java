@@ -14,7 +14,8 @@ enum Release {
     V0_2("0f7ecdf"),
     V0_3("27bf61d7"),
     V0_4("aca70610"),
-    V0_5("fe605821");
+    V0_5("fe605821"),
+    V0_6("29ed665c");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 

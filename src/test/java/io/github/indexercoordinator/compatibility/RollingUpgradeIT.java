@@ -63,14 +63,17 @@ final class RollingUpgradeIT {
     final class LastRelease {
         @Test
         void isUpgradedAndRolledBackWithBothStores() throws Exception {
-            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_5, Setup.BOTH);
+            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_6, Setup.BOTH);
         }
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
+            V0_6, REDIS
+            V0_6, MYSQL
             V0_5, REDIS
             V0_5, MYSQL
+            V0_5, BOTH
             V0_4, REDIS
             V0_4, MYSQL
             V0_4, BOTH

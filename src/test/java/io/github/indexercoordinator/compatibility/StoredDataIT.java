@@ -54,7 +54,10 @@ final class StoredDataIT {
         "V0_4,BOTH",
         "V0_5,REDIS",
         "V0_5,MYSQL",
-        "V0_5,BOTH"
+        "V0_5,BOTH",
+        "V0_6,REDIS",
+        "V0_6,MYSQL",
+        "V0_6,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

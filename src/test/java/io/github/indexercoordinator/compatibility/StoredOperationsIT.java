@@ -22,7 +22,16 @@ final class StoredOperationsIT {
     private static final Duration AGE = Duration.ofHours(2);
 
     @ParameterizedTest
-    @CsvSource({"V0_3, REDIS", "V0_3, MYSQL", "V0_4, REDIS", "V0_4, MYSQL", "V0_5, REDIS", "V0_5, MYSQL"})
+    @CsvSource({
+        "V0_3, REDIS",
+        "V0_3, MYSQL",
+        "V0_4, REDIS",
+        "V0_4, MYSQL",
+        "V0_5, REDIS",
+        "V0_5, MYSQL",
+        "V0_6, REDIS",
+        "V0_6, MYSQL"
+    })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {
         try (TestStores stores = new TestStores();
