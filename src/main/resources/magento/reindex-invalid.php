@@ -8,6 +8,6 @@ use IndexerCoordinator\Cron\Rebuild\InvalidIndexes;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
 
-// Rebuilds the next of the given indexers that Magento reports as invalid. Arguments: INDEXER... [--state=...]
+// Rebuilds the next of the given indexers that Magento reports as invalid. Arguments: INDEXER...
 Pass::run(static fn (Shop $shop, array $state): Pass|bool
     => (new InvalidIndexes($shop))->rebuildNext(array_slice($_SERVER['argv'], 1), $state));

@@ -10,7 +10,7 @@ use IndexerCoordinator\Cron\Slice\RunState;
 use IndexerCoordinator\Cron\View\BacklogLimits;
 use IndexerCoordinator\Cron\View\ViewsPass;
 
-// One pass over the indexer views. Arguments: [--views-only] [--after-crash] [INDEXER=BACKLOG_LIMIT]... [--state=...]
+// One pass over the indexer views. Arguments: [--views-only] [--after-crash] [INDEXER=BACKLOG_LIMIT]...
 Pass::run(static function (Shop $shop, array $given): Pass|bool {
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];

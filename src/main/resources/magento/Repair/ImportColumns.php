@@ -22,7 +22,7 @@ final class ImportColumns
         'thumbnail_image_label', 'swatch_image_label', 'additional_images', 'additional_image_labels',
         'hide_from_product_page', '_media_image', '_media_image_label', '_media_is_disabled',
     ];
-    /** The stock views pass on what these change, and ImportedStock checks the result. */
+    /** The stock views pass on what these change, and UnloggedChanges checks the result. */
     private const STOCK = '/^(use_config_)?(qty|is_in_stock|manage_stock|(allow_)?backorders|out_of_stock_qty|min_qty'
         . '|(min|max)_(sale|cart)_qty|notify_stock_qty|notify_on_stock_below|(enable_)?qty_increments|enable_qty_inc'
         . '|is_qty_decimal|is_decimal_divided|website_id)$/';

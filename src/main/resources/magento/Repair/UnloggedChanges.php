@@ -49,8 +49,28 @@ final class UnloggedChanges
             $this->views->changed($this->withChildren($products->stockSettings), [Products::INVENTORY]);
         }
         if ($others = Ids::without(Ids::distinct($products->all), $unlogged)) {
-            (new ImportedStock($this->shop, $this->views))->check($others);
+            $this->checkImportedStock($others);
         }
+    }
+
+    /**
+     * An import saves the stock of every row. If nothing has changed, no trigger fires. Yet the import writes to the
+     * stock index itself, and can overwrite what the stock view has just indexed.
+     *
+     * @param list<int> $products
+     */
+    private function checkImportedStock(array $products): void
+    {
+        $status = "IF({$this->shop->stockOption('manage_stock')}, is_in_stock, 1)";
+        $sql = 'SELECT product_id FROM {cataloginventory_stock_status} indexed'
+            . ' JOIN {cataloginventory_stock_item} item USING (product_id)'
+            . ' JOIN {catalog_product_entity} ON entity_id = product_id'
+            . ' WHERE product_id IN (?) AND NOT ' . Products::IS_COMPOSITE
+            . " AND (indexed.stock_status <> $status OR indexed.qty <> GREATEST(item.qty, 0))";
+        $suspects = $this->products->select($sql, $products);
+        $this->views->changed($suspects, [Views::STOCK]);
+        (new SavedStock($this->shop, $this->views))->check($products);
+        (new BundleStock($this->shop, $this->views))->check($products);
     }
 
     /** @param list<int> $products */

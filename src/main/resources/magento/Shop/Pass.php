@@ -10,7 +10,7 @@ namespace IndexerCoordinator\Cron\Shop;
  */
 final class Pass
 {
-    /** The exit code before a further pass. It is not 0, in case a wrapper hides the output from the node. */
+    /** The exit code before a further pass. It is not 0, in case the report does not reach the node. */
     private const UNFINISHED = 75;
 
     /**
@@ -29,16 +29,27 @@ final class Pass
         Shop::run(static function (Shop $shop) use ($task): bool|int {
             // At this line, the node looks for the database session, so that it can end it if PHP is killed.
             $shop->database->ids('SELECT 1');
-            echo "[indexer-coordinator:connected]\n";
-            $given = current(preg_filter('/^--state=/', '', $_SERVER['argv']));
+            echo "[indexer-coordinator-pass:connected]\n";
+            $given = self::option('state');
             $next = $task($shop, $given ? json_decode(gzuncompress(base64_decode($given)), true) : []);
-            if (is_bool($next)) {
-                echo "[indexer-coordinator:last]\n";
-                return $next;
+            $report = '[indexer-coordinator-pass:' . (is_bool($next) ? 'last ' . (int) $next : $next->request()) . ']';
+            if ($flag = self::option('flag')) {
+                // The node reads this copy if a wrapper hides the output.
+                $shop->database->setFlag($flag, [self::option('pass') => $report]);
             }
-            $state = base64_encode(gzcompress(json_encode($next->state, JSON_THROW_ON_ERROR)));
-            printf("[indexer-coordinator:next %d %d %s]\n", $next->followsProgress, $next->delay, $state);
-            return self::UNFINISHED;
+            echo "$report\n";
+            return is_bool($next) ? $next : self::UNFINISHED;
         });
+    }
+
+    private function request(): string
+    {
+        $state = base64_encode(gzcompress(json_encode($this->state, JSON_THROW_ON_ERROR)));
+        return sprintf('next %d %d %s', $this->followsProgress, $this->delay, $state);
+    }
+
+    private static function option(string $name): string
+    {
+        return (string) current(preg_filter("/^--$name=/", '', $_SERVER['argv']));
     }
 }

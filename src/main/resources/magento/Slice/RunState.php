@@ -23,15 +23,15 @@ final class RunState
     public array $blocked = [];
     public int $retries = 0;
     public bool $lockTimedOut = false;
-    /** @var array<string, string> the errors of the steps that fail the run */
+    /** @var array<string, string> the steps that fail the run */
     public array $failed = [];
 
     public int $size = SliceSize::FIRST;
     /** @var array{int, float} the entities and the seconds of the last slice */
     public array $lastSlice = [0, 0.0];
-    /** The fixed seconds of a pass, as derived from two slices of different sizes, and as last assumed. */
-    public float $derivedCost = 0.0;
-    public float $lastCost = 0.0;
+    /** @var array{float, float} the last two samples of a pass's fixed seconds, as derived and as measured */
+    public array $derivedCosts = [0.0, 0.0];
+    public array $measuredCosts = [0.0, 0.0];
 
     public int $slices = 0;
     public int $countedAt = 0;

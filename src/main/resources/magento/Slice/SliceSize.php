@@ -20,7 +20,8 @@ final class SliceSize
     {
         [$before, $secondsBefore] = $state->lastSlice;
         if ($before > 1.5 * $entities) {
-            $state->derivedCost = $seconds - $entities * max(0, $secondsBefore - $seconds) / ($before - $entities);
+            $cost = $seconds - $entities * max(0, $secondsBefore - $seconds) / ($before - $entities);
+            $state->derivedCosts = [$state->derivedCosts[1], $cost];
         }
         $state->lastSlice = [$entities, $seconds];
     }
@@ -28,13 +29,13 @@ final class SliceSize
     /** @param float $measuredCost the part of the slice's seconds that is known to be fixed */
     public static function adapt(RunState $state, float $seconds, float $measuredCost): void
     {
-        $cost = min($seconds, max($measuredCost, $state->derivedCost));
-        // One slow start, as after a cache flush, must not enlarge all later slices.
-        [$lasting, $state->lastCost] = [min($cost, $state->lastCost), $cost];
+        $state->measuredCosts = [$state->measuredCosts[1], $measuredCost];
+        // One slow start or lock wait must not enlarge all later slices.
+        $lasting = min($seconds, max(min($state->measuredCosts), min($state->derivedCosts)));
         $factorFor = fn (float $fixed): float => fdiv(self::WORK_PER_COST * $fixed, $seconds - $fixed);
         $factor = match (true) {
             3 * $lasting > $seconds => min(self::MAX_GROWTH, $factorFor($lasting)),
-            $seconds > self::MAX_SECONDS => min(1, max(0.5, $factorFor($cost))),
+            $seconds > self::MAX_SECONDS => min(1, max(0.5, $factorFor(max($lasting, $measuredCost)))),
             default => 1,
         };
         $state->size = (int) max(self::MIN, min(self::MAX, $factor * $state->size));

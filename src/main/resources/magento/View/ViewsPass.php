@@ -108,7 +108,7 @@ final class ViewsPass
         } catch (Throwable $error) {
             $this->shop->database->rollBack();
             $this->shop->report($name, $error);
-            $this->state->failed[$name] = Shop::printable(Shop::describe($error), self::MAX_ERROR_BYTES / 2);
+            $this->state->failed[$name] = $name;
         }
     }
 
@@ -221,8 +221,8 @@ final class ViewsPass
     private function reportFailures(): bool
     {
         // The node quotes the end of the output, and many slices may have followed the error.
-        foreach ($this->state->slices > 0 ? $this->state->failed : [] as $step => $error) {
-            echo "$step: error: $error\n";
+        foreach ($this->state->slices > 0 ? $this->state->failed : [] as $step) {
+            echo "$step: error: failed earlier in this run\n";
         }
         $overdue = false;
         foreach ($this->postponed() as $id => $queue) {

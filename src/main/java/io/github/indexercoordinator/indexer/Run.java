@@ -276,7 +276,7 @@ final class Run implements Lease.Listener {
     /** Called on the reader's thread. */
     private void onOutput(String line, Executor context) {
         plan.onOutput(line);
-        if (line.startsWith(RunPlan.CONNECTED)) {
+        if (line.contains(RunPlan.CONNECTED)) {
             context.execute(work::recordConnections);
         }
     }

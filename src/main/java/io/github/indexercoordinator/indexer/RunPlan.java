@@ -10,7 +10,7 @@ import java.util.List;
  */
 public interface RunPlan {
     /** Starts a line that a command prints for its plan. Such a line is not part of the run's output. */
-    String CONTROL_PREFIX = "[indexer-coordinator:";
+    String CONTROL_PREFIX = "[indexer-coordinator-pass:";
 
     /** A command may print this once it has a database session, which the node otherwise finds at a heartbeat. */
     String CONNECTED = CONTROL_PREFIX + "connected]";

@@ -33,6 +33,7 @@ final class IndexCronIT {
 
     private final RedisProcess redis = new RedisProcess();
     private final List<Node> nodes = new ArrayList<>();
+    private String cronSettings = "";
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private PhpShop shop;
@@ -53,18 +54,19 @@ final class IndexCronIT {
 
     /** The schedule is rare, so that every run in a test has a known cause. */
     private Path configure(String name, String more) throws IOException {
-        return Files.writeString(shop.root().resolve(name + ".yaml"), """
+        return Files.writeString(
+                shop.root().resolve(name + ".yaml"), """
         node: %s
         http: { port: 0, token: not-a-secret }
         redis: { uris: ["%s"] }
         magento: { root: ., indexCron: true, watch: 1s }
         indexers:
-          index_cron: { schedule: "0 0 29 2 *" }
+          index_cron: { schedule: "0 0 29 2 *"%s }
           catalog_product_price: { group: catalog }
           cataloginventory_stock: { group: catalog }
           customer_grid: {}
         %s
-        """.formatted(name, redis.uri(), more));
+        """.formatted(name, redis.uri(), cronSettings, more));
     }
 
     @CanIgnoreReturnValue
@@ -296,6 +298,24 @@ final class IndexCronIT {
         awaitTrace("purge cat_p_2500");
         assertThat(shop.trace().stream().filter(line -> line.startsWith("index ")))
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void wrapperThatHidesTheOutputAndExitCodeChangesNoResult() throws Exception {
+        Files.writeString(shop.root().resolve("wrapper"), "php \"$@\" 2>&1 | cat >>var/log");
+        cronSettings = ", command: [sh, wrapper, update-views.php]";
+        shop.set("walker", "standard");
+        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1001_to_2500".formatted(PRICE));
+        Node node = start("web1");
+
+        JsonObject released = node.events().first("released", CRON);
+
+        assertThat(released.getString("outcome")).isEqualTo("succeeded");
+        assertThat(shop.root().resolve("var/log")).content().contains("slice 3");
+
+        shop.set("fault-start", "exit");
+        node.request(CRON, "minute");
+        awaitFailing(node, true);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.indexer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.lock.AwaitedByRun;
 import io.github.indexercoordinator.lock.Interruptions;
 import io.github.indexercoordinator.lock.Reservation;
@@ -27,9 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A run of Magento's view updates that takes several passes, with scripted commands. */
 final class RunPassesTest {
-    private static final String SLICE = "[indexer-coordinator:next 1 0 c3RhdGU=]";
-    private static final String RETRY = "[indexer-coordinator:next 0 0 c3RhdGU=]";
-    private static final String LAST = "[indexer-coordinator:last]";
+    private static final String SLICE = "[indexer-coordinator-pass:next 1 0 c3RhdGU=]";
+    private static final String RETRY = "[indexer-coordinator-pass:next 0 0 c3RhdGU=]";
+    private static final String LAST = "[indexer-coordinator-pass:last 1]";
 
     private final VirtualFleet fleet;
 
@@ -48,6 +49,7 @@ final class RunPassesTest {
                         new Random(1)));
     }
 
+    @CanIgnoreReturnValue
     private Command startRun(String onInterrupt) throws Exception {
         fleet.start(
                 "jobs: { views: { command: [php, update-views.php], onInterrupt: %s } }".formatted(onInterrupt),
@@ -215,7 +217,7 @@ final class RunPassesTest {
         fleet.useDatabase(database);
         Command pass = startRun("repeat");
         pass.connect(3306);
-        pass.print(RunPlan.CONNECTED);
+        pass.print("an extension's text" + RunPlan.CONNECTED);
         pass.exit(137);
     }
 }

@@ -20,6 +20,9 @@ final class SliceSizeIT {
                 $seconds = $measured + $hidden + $perProduct * $state->size;
                 SliceSize::observe($state, $state->size, $seconds);
                 SliceSize::adapt($state, $seconds, $measured);
+                if ($slice === 5) {
+                    SliceSize::observe($state, 1, $later + $hidden + 10); // A small slice waits for a lock.
+                }
             }
             echo $state->size;
             """;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlan.Next;
+import io.github.indexercoordinator.magento.plan.IndexerStates;
 import io.github.indexercoordinator.magento.plan.Passes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class PhpRun {
     }
 
     private int run(List<String> command, Path root, int maxPasses) throws Exception {
-        Passes passes = new Passes();
+        Passes passes = new Passes("test", IndexerStates.UNKNOWN);
         Optional<Process> pass = start(command, root);
         for (int number = 1; pass.isPresent(); number++) {
             pass.get().inputReader(UTF_8).lines().forEach(line -> {
@@ -40,7 +41,7 @@ public final class PhpRun {
                 output.append(line.startsWith(RunPlan.CONTROL_PREFIX) ? "" : line + "\n");
             });
             int code = pass.get().waitFor();
-            Optional<Next> next = passes.ended(code, command);
+            Optional<Next> next = passes.ended(code, command).result();
             if (next.isEmpty() || number == maxPasses) {
                 return code;
             }

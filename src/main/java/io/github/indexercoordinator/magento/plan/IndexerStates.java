@@ -29,6 +29,14 @@ public interface IndexerStates {
         return Future.succeededFuture();
     }
 
+    /**
+     * The report that a pass has stored in a flag row, or an empty string if it has stored none. Never fails, and is
+     * empty if the table cannot be read.
+     */
+    default Future<Optional<String>> passReport(String flag, String pass) {
+        return Future.succeededFuture(Optional.empty());
+    }
+
     /** What has become of the jobs of Magento's cron since a moment. Never fails: {@link CronJobs#UNKNOWN}. */
     default Future<CronJobs> cronSince(Instant moment) {
         return Future.succeededFuture(CronJobs.UNKNOWN);

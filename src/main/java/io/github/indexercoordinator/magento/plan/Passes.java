@@ -3,12 +3,14 @@ package io.github.indexercoordinator.magento.plan;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlan.Next;
 import io.github.indexercoordinator.indexer.RunResult;
+import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,24 +23,38 @@ public final class Passes {
 
     private static final int UNFINISHED = 75;
     /** May follow output of an extension that has not ended its line. */
-    private static final Pattern REPORT = Pattern.compile(
-            Pattern.quote(RunPlan.CONTROL_PREFIX) + "(?:connected|(last)|next ([01]) (\\d) ([A-Za-z0-9+/=]+))]\\s*$");
+    private static final Pattern REPORT = Pattern.compile(Pattern.quote(RunPlan.CONTROL_PREFIX)
+            + "(?:connected|last ([01])|next ([01]) (\\d) ([A-Za-z0-9+/=]+))]\\s*$");
 
     private record Request(boolean followsProgress, Duration delay) {}
 
+    private final IndexerStates shop;
+    private final String flag;
+
+    private String id = "";
     private List<String> state = List.of();
     private @Nullable Request request;
     private boolean last;
-    /** If a wrapper hides the output, the exit code is the only report. */
-    private boolean outputIsVisible;
+    private boolean succeeded;
+    /** Without PHP's output and Magento's flag table, the exit code is the only report. */
+    private boolean canReceiveReports;
 
     private int withoutProgress;
+
+    public Passes(String job, IndexerStates shop) {
+        this.shop = shop;
+        flag = "pass_" + job.replaceAll("[^\\w.-]", "_");
+    }
 
     /** Begins a pass, and returns its command with the latest state. */
     public synchronized List<String> begin(List<String> command) {
         request = null;
         last = false;
-        return Stream.concat(command.stream(), state.stream()).toList();
+        id = UUID.randomUUID().toString();
+        List<String> words = new ArrayList<>(command);
+        words.addAll(List.of("--flag=" + flag, "--pass=" + id));
+        words.addAll(state);
+        return words;
     }
 
     /** Receives a line of the current pass. */
@@ -47,8 +63,9 @@ public final class Passes {
         if (!report.find()) {
             return;
         }
-        outputIsVisible = true;
+        canReceiveReports = true;
         last = report.group(1) != null;
+        succeeded = "1".equals(report.group(1));
         request = null;
         if (report.group(4) != null) {
             request = new Request(report.group(2).equals("1"), Duration.ofSeconds(Long.parseLong(report.group(3))));
@@ -57,16 +74,31 @@ public final class Passes {
     }
 
     /** The next pass or the run's failure. Empty if the pass was the last or has died, so that its exit code counts. */
-    public synchronized Optional<Next> ended(int exitCode, List<String> command) {
-        // A wrapper with a pipe may replace the exit code with 0.
+    public synchronized Future<Optional<Next>> ended(int exitCode, List<String> command) {
+        // A wrapper with a pipe may hide the output, and replace the exit code with 0.
         if (exitCode != 0 && exitCode != UNFINISHED) {
-            return Optional.empty();
+            return Future.succeededFuture(Optional.empty());
+        }
+        Future<?> reported = last || request != null
+                ? Future.succeededFuture()
+                : shop.passReport(flag, id).andThen(stored -> stored.result().ifPresent(this::onStoredReport));
+        return reported.map(done -> next(exitCode, command));
+    }
+
+    private synchronized void onStoredReport(String line) {
+        canReceiveReports = true;
+        onOutput(line);
+    }
+
+    private synchronized Optional<Next> next(int exitCode, List<String> command) {
+        if (last) {
+            return succeeded ? Optional.empty() : Optional.of(new Next.Done(RunResult.of(1)));
         }
         Request next = request;
         if (next == null) {
-            return exitCode == 0 && (last || !outputIsVisible)
+            return exitCode == 0 && !canReceiveReports
                     ? Optional.empty()
-                    : failure(exitCode, "PHP did not report the end of its work; the command must pass on its output");
+                    : failure(exitCode, "PHP did not report the end of its work; check the job's command and output");
         }
         withoutProgress = next.followsProgress() ? 0 : withoutProgress + 1;
         return withoutProgress >= MAX_WITHOUT_PROGRESS

@@ -46,7 +46,7 @@ final class ReindexPlan implements RunPlan {
 
     private volatile ReindexCommand command;
     private volatile OutputSigns signs = new OutputSigns();
-    private volatile Passes passes = new Passes();
+    private volatile Passes passes;
     private volatile Map<String, IndexerState> before = Map.of();
     private volatile Instant begun = Instant.EPOCH;
     private volatile RetryBackoff backoff = RetryBackoff.NONE;
@@ -83,6 +83,7 @@ final class ReindexPlan implements RunPlan {
         this.cronInterpreter = cronInterpreter;
         this.clock = clock;
         this.random = random;
+        passes = new Passes(run.indexer(), states);
     }
 
     @Override
@@ -169,8 +170,8 @@ final class ReindexPlan implements RunPlan {
     private Next reindex(Duration delay) {
         signs = new OutputSigns();
         begun = clock.instant();
-        passes = new Passes();
-        return new Next.Command(words(), delay);
+        passes = new Passes(run.indexer(), states);
+        return new Next.Command(cronInterpreter.isPresent() ? passes.begin(words()) : words(), delay);
     }
 
     private List<String> words() {
@@ -188,7 +189,7 @@ final class ReindexPlan implements RunPlan {
     @Override
     public Future<Next> ended(int exitCode) {
         if (cronInterpreter.isPresent()) {
-            return cronJobEnded(exitCode);
+            return signs.all().contains(OutputSigns.Sign.CRON_DISABLED) ? cronJobEnded(exitCode) : passEnded(exitCode);
         }
         if (pollingStatus) {
             pollingStatus = signs.all().contains(OutputSigns.Sign.PROCESSING);
@@ -222,15 +223,16 @@ final class ReindexPlan implements RunPlan {
         });
     }
 
+    private Future<Next> passEnded(int exitCode) {
+        // A deployment waits for the whole rebuild, so the run does not yield between two indexes.
+        return passes.ended(exitCode, words())
+                .compose(found -> found.map(next ->
+                                next instanceof Next.Command pass ? new Next.Command(pass.words(), pass.delay()) : next)
+                        .map(Future::succeededFuture)
+                        .orElseGet(() -> cronJobEnded(exitCode)));
+    }
+
     private Future<Next> cronJobEnded(int exitCode) {
-        Optional<Next> unfinished = passes.ended(exitCode, words());
-        if (unfinished.isPresent() && !signs.all().contains(OutputSigns.Sign.CRON_DISABLED)) {
-            // A deployment waits for the whole rebuild, so the run does not yield between two indexes.
-            return Future.succeededFuture(
-                    unfinished.get() instanceof Next.Command pass
-                            ? new Next.Command(pass.words(), pass.delay())
-                            : unfinished.get());
-        }
         if (exitCode == 0) {
             return Future.succeededFuture(done(Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN), exitCode));
         }

@@ -37,6 +37,14 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
     }
 
     @Override
+    public Future<Optional<String>> passReport(String flag, String pass) {
+        return database.readFlag(flag)
+                .map(row ->
+                        Optional.of(row.map(reports -> reports.getString(pass)).orElse("")))
+                .otherwise(Optional.empty());
+    }
+
+    @Override
     public Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {
         return readIndexers(indexers).map(Optional::of).otherwise(silent -> {
             LOG.warn("cannot read indexer_state; runs are judged by their output: {}", silent.getMessage());

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -31,7 +30,7 @@ final class ViewsPlan implements RunPlan {
     private final Set<String> indexers;
     private final IndexerStates states;
     private final OutputSigns signs = new OutputSigns();
-    private final Passes passes = new Passes();
+    private final Passes passes;
     private final Set<String> repaired = new ConcurrentSkipListSet<>();
     private final Runnable reported;
     private final boolean viewsOnly;
@@ -56,6 +55,7 @@ final class ViewsPlan implements RunPlan {
         this.indexers = Set.copyOf(indexers);
         this.states = states;
         this.reported = reported;
+        passes = new Passes(run.indexer(), states);
         viewsOnly = run.run().info().origin() == TriggerOrigin.CHANGELOG;
     }
 
@@ -111,18 +111,20 @@ final class ViewsPlan implements RunPlan {
             again = true; // a price should not wait for the next minute as well
             return next(new StaleMarkRule(true, run.before().info()), command("--after-crash"));
         }
+        return signs.all().contains(OutputSigns.Sign.CRON_DISABLED)
+                ? Future.succeededFuture(done(exitCode))
+                : passes.ended(exitCode, command()).map(next -> next.orElseGet(() -> done(exitCode)));
+    }
+
+    private Next done(int exitCode) {
         Verdict verdict = Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN);
-        Optional<Next> unfinished = passes.ended(exitCode, command());
-        if (unfinished.isPresent() && verdict != Verdict.CRON_DISABLED) {
-            return Future.succeededFuture(unfinished.get());
-        }
         if (verdict == Verdict.SUCCEEDED && states.equals(IndexerStates.UNKNOWN)) {
             verdict = Verdict.NO_DATABASE;
         }
         if (!viewsOnly) {
             reported.run();
         }
-        return Future.succeededFuture(new Next.Done(
-                new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.copyOf(repaired))));
+        return new Next.Done(
+                new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.copyOf(repaired)));
     }
 }
