@@ -2,8 +2,8 @@ package io.github.indexercoordinator.store.link;
 
 import io.github.indexercoordinator.config.Digest;
 import io.vertx.core.Future;
-import io.vertx.sqlclient.Row;
 import java.security.SecureRandom;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +21,15 @@ final class AbandonedStatements {
     private static final int TOLERATED = 1;
 
     private final String tag;
-    private final String search;
+    private final String sameName;
+    private final long overdueSeconds;
 
     AbandonedStatements(MysqlAddress address) {
         // Successive commands on one host share a connection name, so each cleans up after the previous ones.
-        String sameName = "/* indexer-coordinator "
+        sameName = "/* indexer-coordinator "
                 + Digest.hex("SHA-256", address.name()).substring(0, 8);
         tag = sameName + " " + Long.toHexString(new SecureRandom().nextLong()) + " */ ";
-        long overdueSeconds = address.timeout().plusMillis(999).toSeconds();
-        search = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID()" + " AND (INFO LIKE '" + tag
-                + "%' OR (INFO LIKE '" + sameName + "%' AND TIME > " + overdueSeconds + "))";
+        overdueSeconds = address.timeout().plusMillis(999).toSeconds();
     }
 
     /** The comment to put in front of every statement of this link. */
@@ -40,14 +39,14 @@ final class AbandonedStatements {
 
     /** Kills them from a new session. Fails while there are too many to risk adding another. */
     Future<Void> kill(MysqlSession session) {
-        return session.query(search).transform(found -> {
+        return find(session).transform(found -> {
             if (found.failed()) {
                 LOG.debug("cannot read the MySQL process list", found.cause());
                 return Future.succeededFuture();
             }
             Future<Void> killed = Future.succeededFuture();
-            for (Row row : found.result()) {
-                killed = killed.compose(previous -> session.kill(row.getLong(0)));
+            for (long id : found.result()) {
+                killed = killed.compose(previous -> session.kill(id));
             }
             int count = found.result().size();
             return killed.compose(all -> count <= TOLERATED
@@ -55,5 +54,17 @@ final class AbandonedStatements {
                     : Future.failedFuture(LinkFailure.notSent(session.title() + " is still running " + count
                             + " statements that timed out; see SHOW PROCESSLIST")));
         });
+    }
+
+    private Future<List<Long>> find(MysqlSession session) {
+        return ProcessList.including(session, "INFO LIKE '" + sameName + "%'")
+                .map(entries -> entries.stream()
+                        .filter(this::isAbandoned)
+                        .map(entry -> entry.session().id())
+                        .toList());
+    }
+
+    private boolean isAbandoned(ProcessList.Entry entry) {
+        return !entry.isOwn() && entry.statement().startsWith(entry.seconds() > overdueSeconds ? sameName : tag);
     }
 }

@@ -3,10 +3,9 @@ package io.github.indexercoordinator.store.link;
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.guard.TcpTable;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
+import io.github.indexercoordinator.store.link.ProcessList.Entry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.sqlclient.Row;
-import io.vertx.sqlclient.RowSet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -31,19 +30,6 @@ public final class MysqlSessions implements DatabaseSessions {
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlSessions.class);
     private static final Set<String> MISSING_RIGHTS = Set.of("1227", "1095");
-
-    private static final String SEE = """
-        SELECT ID AS id, HOST AS host, ID = CONNECTION_ID() AS own,
-          CONCAT(@@global.read_only) IN ('0', 'OFF') AS writable, @@port AS port, @@hostname AS server,
-          COMMAND NOT IN ('Sleep', 'Connect', 'Daemon', 'Binlog Dump', 'Binlog Dump GTID')
-                AND USER <> 'system user' AS busy
-        FROM information_schema.PROCESSLIST""";
-
-    /** Only MariaDB runs the text in the comment, here as in {@link MysqlSession#killStatement}. */
-    private static final String STATEMENTS = """
-        SELECT ID AS id, HOST AS host, COALESCE(INFO, '') AS info, COALESCE(STATE, '') AS state,
-          0 /*M! + 1 */ AS soft_kill
-        FROM information_schema.PROCESSLIST WHERE ID IN""";
 
     /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
     private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
@@ -79,8 +65,15 @@ public final class MysqlSessions implements DatabaseSessions {
 
     @Override
     public Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections) {
-        Future<?> visible = sameUser ? Future.succeededFuture() : link.query(REQUIRE_PROCESS);
+        Future<?> visible = sameUser ? Future.succeededFuture() : requireProcess();
         return visible.compose(allowed -> match(() -> stillClosed(connections))).onFailure(this::tell);
+    }
+
+    /** The server checks the privilege before it converts any statement's text. */
+    private Future<?> requireProcess() {
+        return link.query(REQUIRE_PROCESS)
+                .recover(cause ->
+                        ProcessList.isConversionError(cause) ? Future.succeededFuture() : Future.failedFuture(cause));
     }
 
     private Set<InetSocketAddress> stillClosed(Set<TcpConnection> connections) {
@@ -91,32 +84,32 @@ public final class MysqlSessions implements DatabaseSessions {
                 .collect(Collectors.toSet());
     }
 
-    private record ProcessList(RowSet<Row> rows, Optional<InetSocketAddress> local) {}
+    private record Listing(List<Entry> rows, Optional<InetSocketAddress> local) {}
 
     /** @param clients called after the list was read, on a thread that may block */
     private Future<Optional<Set<Session>>> match(Supplier<Set<InetSocketAddress>> clients) {
-        return link.use(session -> session.query(SEE).map(rows -> new ProcessList(rows, session.localAddress())))
+        return link.use(session -> ProcessList.all(session).map(rows -> new Listing(rows, session.localAddress())))
                 .compose(list -> vertx.executeBlocking(
                         () -> directRoute(list).map(route -> sessionsOf(clients.get(), route, list.rows())),
                         /* ordered= */ false));
     }
 
-    private Optional<ClientRoute> directRoute(ProcessList list) {
+    private Optional<ClientRoute> directRoute(Listing list) {
         return list.rows().stream()
-                .filter(row -> row.getInteger("own") == 1)
+                .filter(Entry::isOwn)
                 .findFirst()
                 .map(own -> new ClientRoute(
-                        own.getString("host"),
+                        own.session().client(),
                         list.local(),
                         link.address().port(),
-                        own.getInteger("port"),
-                        own.getString("server")))
+                        own.server().getInteger("port"),
+                        own.server().getString("name")))
                 .filter(route -> route.isDirect(tcp::all));
     }
 
-    private static Set<Session> sessionsOf(Set<InetSocketAddress> clients, ClientRoute route, RowSet<Row> rows) {
+    private static Set<Session> sessionsOf(Set<InetSocketAddress> clients, ClientRoute route, List<Entry> rows) {
         return rows.stream()
-                .map(MysqlSessions::session)
+                .map(Entry::session)
                 .filter(session -> clients.stream().anyMatch(client -> route.shows(session.client(), client)))
                 .collect(Collectors.toSet());
     }
@@ -130,26 +123,26 @@ public final class MysqlSessions implements DatabaseSessions {
                 .map(session -> Long.toString(session.id()))
                 .collect(Collectors.joining(", ", " (", ")"));
         // One operation, so that a session has as little time as possible to start another statement before its kill.
-        return link.use(own -> own.query(STATEMENTS + ids)
+        return link.use(own -> ProcessList.including(own, "ID IN" + ids)
                         .map(rows -> rows.stream()
-                                .filter(row -> sessions.contains(session(row)))
+                                .filter(row -> sessions.contains(row.session()))
                                 .toList())
                         .compose(rows -> kill(own, rows)))
                 .onFailure(this::tell);
     }
 
-    private Future<Remaining> kill(MysqlSession own, List<Row> rows) {
+    private Future<Remaining> kill(MysqlSession own, List<Entry> rows) {
         Set<Session> listed = new HashSet<>();
         Optional<Session> inMaintenance = Optional.empty();
         Future<?> killed = Future.succeededFuture();
-        for (Row row : rows) {
-            Session session = session(row);
+        for (Entry row : rows) {
+            Session session = row.session();
             listed.add(session);
-            boolean maintains = TableMaintenance.isRunning(row.getString("info"), row.getString("state"));
+            boolean maintains = TableMaintenance.isRunning(row.statement(), row.state());
             if (maintains) {
                 inMaintenance = Optional.of(session);
             }
-            if (!maintains || row.getInteger("soft_kill") == 1) {
+            if (!maintains || row.server().getInteger("soft_kill") == 1) {
                 killed = killed.compose(previous -> kill(own, session));
             }
         }
@@ -164,26 +157,19 @@ public final class MysqlSessions implements DatabaseSessions {
                 .otherwiseEmpty();
     }
 
-    private static Session session(Row row) {
-        return new Session(row.getLong("id"), row.getString("host"));
-    }
-
     @Override
     public Future<Map<Session, Boolean>> list() {
-        return link.query(SEE)
-                .compose(rows -> rows.stream().noneMatch(row -> row.getInteger("writable") == 1)
+        return link.use(ProcessList::all)
+                .compose(rows -> rows.stream().noneMatch(row -> row.server().getInteger("writable") == 1)
                         ? Future.failedFuture("the process list comes from a read-only server")
                         : Future.succeededFuture(rows.stream()
-                                .filter(row -> row.getInteger("own") == 0)
-                                .collect(Collectors.toMap(
-                                        MysqlSessions::session,
-                                        row -> row.getInteger("busy") == 1,
-                                        Boolean::logicalOr))));
+                                .filter(row -> !row.isOwn())
+                                .collect(Collectors.toMap(Entry::session, Entry::busy, Boolean::logicalOr))));
     }
 
     @Override
     public Future<Boolean> seesAllUsers() {
-        return link.query(REQUIRE_PROCESS)
+        return requireProcess()
                 .map(true)
                 .recover(cause -> isRefusal(cause) ? Future.succeededFuture(false) : Future.failedFuture(cause));
     }

@@ -183,6 +183,29 @@ final class MysqlSessionsIT {
         }
     }
 
+    /** Only MySQL 9 has the error. To reproduce it, point {@code MYSQL_84_HOME} at that version. */
+    @Tag("slow")
+    @Test
+    void emojiInAnotherClientsStatementPreventsNoKill() throws Exception {
+        try (MariadbProcess server = MariadbProcess.mysql84().start()) {
+            MysqlProbe other = new MysqlProbe(vertx, server.uri("shop"));
+            Session busy = sessionOf(other);
+            Session command = sessionOf(new MysqlProbe(vertx, server.uri("shop")));
+            MysqlSessions sessions = sessions(server.uri("shop"), "");
+            other.tell("CREATE TABLE reviews (id INT); BEGIN; INSERT INTO reviews VALUES (1)");
+            var unused = vertx.executeBlocking(() -> other.tell("DO SLEEP(600), '😀'"), false);
+            eventually("the statement runs", () -> answer(sessions.list()).getOrDefault(busy, false));
+
+            assertThat(answer(sessions.list())).containsEntry(command, false);
+            assertThat(answer(sessions.seesAllUsers())).isTrue();
+            assertThat(answer(sessions.identifyClosed(closed(command)))).contains(Set.of(command));
+            eventually(
+                    "it is killed",
+                    () -> answer(sessions.kill(Set.of(command))).sessions().isEmpty());
+            assertThat(answer(sessions.list())).containsKey(busy).doesNotContainKey(command);
+        }
+    }
+
     private static MariadbProcess server(String product) {
         return switch (product) {
             case "MariaDB 10.2" -> MariadbProcess.old();
