@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A job's run, or an {@code exec} of that job alone, has exceeded its {@code hungAfter} without saving progress. */
+/**
+ * A job's run, or an {@code exec} of that job alone, has exceeded its {@code hungAfter} without saving progress. Or table
+ * maintenance keeps a run's lock held beyond its {@code timeout}.
+ */
 final class HungRule extends JobRule {
 
     @Override
@@ -25,24 +28,43 @@ final class HungRule extends JobRule {
 
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
-        if (job.lock().currentRun().isEmpty()
-                || job.lock().holder().filter(Holder::hasEnded).isPresent()) {
+        Optional<MaintenanceWait> overdue = MaintenanceWait.of(job.lock()).filter(wait -> reportsTimeout(job));
+        if (overdue.isEmpty()
+                && (job.lock().currentRun().isEmpty()
+                        || job.lock().holder().filter(Holder::hasEnded).isPresent())) {
             return;
         }
-        if (job.signOfLife().filter(SignOfLife::alive).isEmpty()) {
+        // The heartbeats of a cancelled run are not tracked.
+        if (job.lock().revokedBy().isEmpty()
+                && job.signOfLife().filter(SignOfLife::alive).isEmpty()) {
             // The holder is probably dead. That is reported as node-gone, and a takeover follows.
             findings.unknown(job.name());
             return;
         }
-        RunInfo run = job.lock().currentRun().get();
+        RunInfo run = job.lock().currentRun().orElseGet(job::lastRun);
         Instant started = Instant.ofEpochMilli(run.startedAtMillis());
         Instant active = SavedProgress.of(job.lock().ledger()).orElse(started);
-        job.lengths()
-                .hungAfter()
-                .filter(limit -> job.readAt().isAfter(active.plus(limit)))
-                .ifPresent(limit -> findings.report(
-                        Problem.warning(kind(), job.name(), summary(job, run, limit), remedy(job, run, fleet))
+        overdue.map(wait -> job.name() + " has outlasted its timeout of "
+                        + TimeText.of(job.settings().timeout()) + " on " + run.node()
+                        + ", because of table maintenance in MySQL session " + wait.session())
+                .or(() -> job.lengths()
+                        .hungAfter()
+                        .filter(limit -> job.readAt().isAfter(active.plus(limit)))
+                        .map(limit -> summary(job, run, limit)))
+                .ifPresent(
+                        summary -> findings.report(Problem.warning(kind(), job.name(), summary, remedy(job, run, fleet))
                                 .withSince(started)));
+    }
+
+    /** Whether the last run's timeout has passed, unless {@code hungAfter} turns this problem off. */
+    private static boolean reportsTimeout(JobStatus job) {
+        Duration timeout = job.settings().timeout();
+        return job.lastRun().kind() == RunKind.JOB
+                && !timeout.isZero()
+                && job.settings().policy().hungAfter().filter(Duration::isZero).isEmpty()
+                && job.readAt()
+                        .isAfter(Instant.ofEpochMilli(job.lastRun().startedAtMillis())
+                                .plus(timeout));
     }
 
     private static String summary(JobStatus job, RunInfo run, Duration limit) {

@@ -2,9 +2,11 @@ package io.github.indexercoordinator.monitor.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.MaintenanceWait;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.SavedProgress;
@@ -94,6 +96,35 @@ final class JobRulesTest {
         assertThat(fleet.report().problems().get(0).remedy())
                 .contains("session 42", "release price --force --now")
                 .doesNotContain("cancel");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            timeout: 1m, hungAfter: 1h | false | hung price
+            timeout: 1m, hungAfter: 1h | true  | hung price
+            timeout: 1m, hungAfter: 0s | false | ''
+            timeout: 2m, hungAfter: 1h | false | ''
+            timeout: 2m, hungAfter: 1h | true  | ''
+            timeout: 0s                | false | ''
+            """)
+    void maintenanceIsHungOnceItOutlastsTheTimeout(String settings, boolean cancelled, String expected)
+            throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder(settings);
+        fleet.running(Duration.ofSeconds(61), Duration.ofSeconds(59));
+        fleet.ledgerChange = ledger -> MaintenanceWait.record(ledger, ledger.last(), 42);
+        if (cancelled) {
+            fleet.holder = fleet.holder.map(held -> new Holder(
+                    held.name(),
+                    OwnerToken.REVOKED + held.ownerToken(),
+                    held.remainingTtl(),
+                    held.store(),
+                    Optional.empty(),
+                    Optional.empty()));
+        }
+
+        assertThat(fleet.problems()).isEqualTo(expected);
+        assertThat(fleet.report().problems())
+                .allMatch(problem -> problem.summary().contains("session 42"));
     }
 
     @ParameterizedTest

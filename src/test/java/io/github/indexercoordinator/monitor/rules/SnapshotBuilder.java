@@ -60,7 +60,7 @@ final class SnapshotBuilder {
     private Ledger fields = Ledger.NONE;
     private LastRun last = LastRun.NONE;
     private RunStats runs = RunStats.NONE;
-    private Optional<Holder> holder = Optional.empty();
+    Optional<Holder> holder = Optional.empty();
 
     /** Starts with the live nodes web1 and web2. */
     SnapshotBuilder(String jobSettings) throws Exception {
