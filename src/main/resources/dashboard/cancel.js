@@ -5,6 +5,7 @@
  * @property {boolean | null} held
  * @property {string | null} [holder] the node
  * @property {string | null} [blockedBy]
+ * @property {boolean} [stopping]
  * @property {string} [state]
  * @property {object | null} [waiting] the queued trigger
  * @property {boolean} [retryPending]
@@ -34,7 +35,7 @@ const list = new Intl.ListFormat("en");
  */
 function effects({ lock, queued }) {
   if (!lock || lock.held === null) return [];
-  const running = Boolean(lock.held && lock.holder && !lock.blockedBy);
+  const running = Boolean(lock.held && lock.holder && !lock.blockedBy && !lock.stopping);
   const pending = Boolean(lock.waiting) || queued.length > 0 || (lock.state === "waiting" && !lock.retryPending && !running);
   return [
     ...(running ? [`stops the run on ${lock.holder}`] : []),

@@ -3,7 +3,7 @@ import { problemText } from "./problems.js";
 import { ago, left, length, whole } from "./times.js";
 import { outcome, revoked } from "./words.js";
 
-const ORDER = ["silent", "revoked", "unknown", "foreign", "locked", "running", "waiting", "paused", "failed", "idle", "disabled"];
+const ORDER = ["silent", "revoked", "stopping", "unknown", "foreign", "locked", "running", "waiting", "paused", "failed", "idle", "disabled"];
 
 /** How much of the lease is left now; null when it has no end or nobody holds it. */
 export function leaseLeft(indexer, now = Date.now()) {
@@ -25,7 +25,7 @@ export function deploymentText(model) {
 }
 
 /**
- * running · locked (not by the job's own run) · silent (held, but not renewed in time) · foreign · revoked · unknown · waiting · failed ·
+ * running · locked (not by the job's own run) · silent (held, but not renewed in time) · foreign · revoked · stopping · unknown · waiting · failed ·
  * disabled · paused · ok (the last run succeeded) · idle
  */
 export function state(indexer) {
@@ -48,6 +48,7 @@ export const canTrigger = (indexer) => !indexer.removed && !isDisabled(indexer) 
 
 function heldState(indexer) {
   if (!indexer.lock.holder) return revoked(indexer.lock.holderOwner) ? "revoked" : "foreign";
+  if (indexer.lock.stopping) return "stopping";
   if (indexer.lock.alive === false) return "silent";
   return indexer.lock.blockedBy ? "locked" : "running";
 }
@@ -85,6 +86,7 @@ export function stateWords(indexer, model, now = Date.now()) {
     case "silent": return [`held by ${lock.holder}`, leaseLeft(indexer, now) > 0
       ? `no heartbeat for ${whole(renewedAgo(indexer, now))}; the lock expires in ${left(leaseLeft(indexer, now))}` : "the lease has expired; another node may take over"];
     case "revoked": return ["stopping", `requested by ${lock.lastDetail ?? "an operator"}; ${freeIn(indexer, now)}`];
+    case "stopping": return ["stopping", `on ${lock.holder}; ${freeIn(indexer, now)}`];
     case "foreign": return ["locked externally", lock.holderOwner ?? ""];
     case "unknown": return ["unknown", last ? `${last.outcome ? `last run on ${last.node}: ${outcome(last)}` : `${last.node} started a run`}, ${ago(serverNow - (last.end ?? last.start))}` : "all lock stores are down"];
     case "waiting": return ["waiting", waitingFor(indexer, model)];
@@ -96,7 +98,8 @@ export function stateWords(indexer, model, now = Date.now()) {
 }
 
 function freeIn(indexer, now) {
-  const rest = indexer.lock.maintenanceSession ? null : leaseLeft(indexer, now);
+  if (indexer.lock.maintenanceSession) return `waiting for table maintenance in MySQL session ${indexer.lock.maintenanceSession}`;
+  const rest = leaseLeft(indexer, now);
   return rest === null ? "the lock is free when its holder has stopped" : `the lock is free in at most ${left(rest)}`;
 }
 

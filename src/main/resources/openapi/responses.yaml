@@ -338,7 +338,7 @@ JobStatus:
   required: [state, stopping, waiting, stores, renewedMsAgo, alive, usualMs, lastRunKind, blockedBy, skipped24h]
   properties:
     state: { type: string, description: "running, waiting, paused, failing, idle or unknown." }
-    stopping: { type: boolean }
+    stopping: { type: boolean, description: A cancelled or stopped run still holds the lock. }
     maintenanceSession:
       type: [integer, "null"]
       format: int64

@@ -369,6 +369,18 @@ final class DashboardIT {
     }
 
     @Test
+    void stoppedRunThatKeepsItsLockIsStoppingAndOffersNoCancel() throws Exception {
+        open();
+        assertThat(page.value("""
+                Promise.all([import('./dashboard/state.js'), import('./dashboard/cancel.js')]).then(([state, cancel]) => {
+                  const lock = { held: true, holder: 'web1', state: 'running', stopping: true, maintenanceSession: 42 };
+                  const job = { lock, runs: [], queued: [] };
+                  return [...state.stateWords(job, Date), cancel.canCancel(job)].join('|');
+                })"""))
+                .isEqualTo("stopping|on web1; waiting for table maintenance in MySQL session 42|false");
+    }
+
+    @Test
     void commandKeepsItsQuotes() throws Exception {
         var unused = startNodeWith("command: \"set -a; . ./.env; bin/feed 'a b' c\"");
         page.click("#token-button");

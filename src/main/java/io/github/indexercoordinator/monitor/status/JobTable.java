@@ -89,6 +89,7 @@ final class JobTable {
             return "unknown"; // The node cannot release the lock of its last run while the stores are down.
         }
         if (!outlook.isDeploying(job)) {
+            // An older node sets the flag only for a cancelled run.
             boolean stopping =
                     job.fields().flag("stopping") || job.maintenanceSession().isPresent() || job.isLeftToExpire();
             return stopping ? "stopping" : job.fields().text("state");

@@ -186,13 +186,20 @@ final class StatusJson {
                 .put("error", store.error().orElse(null));
     }
 
+    /** Whether a run that was cancelled, was stopped or has ended still holds the lock. */
+    private static boolean isStopping(JobStatus job, LockStatus lock) {
+        return lock.revokedBy().isPresent()
+                || MaintenanceWait.of(lock).isPresent()
+                || (job.isCurrent() && lock.holder().filter(Holder::hasEnded).isPresent());
+    }
+
     private JsonObject job(JobStatus job) {
         LockStatus lock = job.isCurrent() ? job.lock() : lastKnown(job);
         Optional<SignOfLife> sign = job.signOfLife();
         JsonObject json = new JsonObject()
                 .put("indexer", job.name())
                 .put("state", lock.state().label())
-                .put("stopping", lock.revokedBy().isPresent())
+                .put("stopping", isStopping(job, lock))
                 .put(
                         "maintenanceSession",
                         MaintenanceWait.of(lock).map(MaintenanceWait::session).orElse(null))
