@@ -51,12 +51,15 @@ final class ForegroundNode implements NodeRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ForegroundNode.class);
     // What stopping may take beyond stop.wait and the longest killGrace.
     private static final Duration STOPPING_MARGIN = Duration.ofSeconds(4);
+    // The end of that margin, in which results are stored and reported.
+    private static final Duration REPORTING_TIME = Duration.ofSeconds(3);
     // Closing Vert.x and the log, and leaving the JVM.
     private static final Duration EXIT_MARGIN = Duration.ofSeconds(20);
 
     private final Callable<HostResources> hosts;
     private final ConfigurationSource source;
     private final CompletableFuture<Void> signalled = new CompletableFuture<>();
+    private final CompletableFuture<Void> signalledAgain = new CompletableFuture<>();
     private final Semaphore reloadRequests = new Semaphore(0);
     private volatile @Nullable Vertx working;
     private Set<String> handledSignals = Set.of();
@@ -85,6 +88,7 @@ final class ForegroundNode implements NodeRunner {
             Vertx vertx = working;
             if (!first && vertx != null) {
                 IndexerVerticle.stopNow(vertx.eventBus());
+                signalledAgain.complete(null);
             }
         });
     }
@@ -163,11 +167,16 @@ final class ForegroundNode implements NodeRunner {
         DaemonThreads.start("reload", () -> serveReloads(new Reloader(node, InstantSource.system())));
         reportReadiness(node);
         signalled.get();
-        stop(
-                vertx,
-                deployment,
-                Duration.ofMillis(killTimeMs.get())
-                        .plus(node.configuration().current().stop().waitFor()));
+        Duration killTime = Duration.ofMillis(killTimeMs.get());
+        Duration limit = killTime.plus(node.configuration().current().stop().waitFor());
+        announceExit(vertx, limit);
+        var unused = signalledAgain.thenRun(() -> announceExit(vertx, killTime));
+        stop(vertx, deployment, limit);
+    }
+
+    /** One deadline serves all jobs, so that a lock is renewed during table maintenance for as long as the node lives. */
+    private static void announceExit(Vertx vertx, Duration exitIn) {
+        vertx.setTimer(exitIn.minus(REPORTING_TIME).toMillis(), due -> IndexerVerticle.exiting(vertx.eventBus()));
     }
 
     /** A node that is still connecting would miss triggers. A store that is down does not prevent the start. */

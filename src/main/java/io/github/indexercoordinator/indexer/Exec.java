@@ -242,13 +242,26 @@ public final class Exec {
         acquisition.cancel();
     }
 
-    /** Sends a signal, such as {@code INT}, to the work. Before the grant, cancels the wait. */
+    /** Sends a signal, such as {@code INT}, to the work. Ends a wait for the locks or for statements instead. */
     public void signal(String name) {
         if (execution == null) {
             cancel();
-        } else {
+        } else if (!abandonStatements()) {
             execution.work.signal(name);
         }
+    }
+
+    /**
+     * Stops waiting for the statements of work that has exited, stores its result, and leaves its locks to expire.
+     *
+     * @return whether the work had reached that wait
+     */
+    public boolean abandonStatements() {
+        if (execution == null || !execution.work.hasStatementWait()) {
+            return false;
+        }
+        execution.work.abandonStatements();
+        return true;
     }
 
     /** Renews without waiting for the next heartbeat, because a store has reconnected and may have lost the locks. */

@@ -28,6 +28,7 @@ import org.slf4j.event.Level;
 public final class IndexerVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(IndexerVerticle.class);
     private static final String STOP_NOW = "indexer.stop-now";
+    private static final String EXITING = "indexer.exiting";
     private static final String MISSED = "indexer.missed";
     private static final String EXPIRED = "indexer.lock-expired";
     private static final String STORE_DOWN = "indexer.store-down";
@@ -48,6 +49,11 @@ public final class IndexerVerticle extends VerticleBase {
     /** Has every indexer of this JVM end its run without waiting longer. */
     public static void stopNow(EventBus eventBus) {
         eventBus.publish(STOP_NOW, "");
+    }
+
+    /** Reports to the jobs of this JVM that it must exit, so that they stop waiting for database statements. */
+    public static void exiting(EventBus eventBus) {
+        eventBus.publish(EXITING, "", new DeliveryOptions().setLocalOnly(true));
     }
 
     /** Reports to the jobs of this JVM that this store has connected, so they may have missed events. */
@@ -108,6 +114,7 @@ public final class IndexerVerticle extends VerticleBase {
         bus.localConsumer(CHANGED, notice -> made.onLedgerChanged());
         bus.localConsumer(CHANGED + "." + settings.id(), notice -> made.onLedgerChanged());
         bus.localConsumer(STOP_NOW, now -> made.interrupt());
+        bus.localConsumer(EXITING, notice -> made.abandonStatements());
         made.start();
         return Future.succeededFuture();
     }

@@ -573,6 +573,13 @@ public final class JobWorker {
         }
     }
 
+    /** Makes a stopped run store its result without waiting for its statements. Its locks then expire. */
+    public void abandonStatements() {
+        if (run != null) {
+            run.abandonStatements();
+        }
+    }
+
     // State
 
     /** The job's state on this node, for the HTTP API. */

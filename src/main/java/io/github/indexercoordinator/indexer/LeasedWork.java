@@ -63,6 +63,7 @@ final class LeasedWork implements Lease.Listener {
     private boolean lossReported;
     private boolean killedChildren;
     private boolean mayHaveLeftStatements;
+    private boolean mustExit;
 
     /** Starts a process that may run for the given term. */
     @FunctionalInterface
@@ -235,7 +236,23 @@ final class LeasedWork implements Lease.Listener {
             return Future.succeededFuture();
         }
         statementWait = new StatementWait(host, lease, lockTerms.names().get(0), run, connections);
+        if (mustExit) {
+            statementWait.abandon();
+        }
         return statementWait.start();
+    }
+
+    /** Whether {@link #finish} has had to wait for statements. */
+    boolean hasStatementWait() {
+        return statementWait != null;
+    }
+
+    /** Ends the current or a later wait for statements, because this process must exit. */
+    void abandonStatements() {
+        mustExit = true;
+        if (statementWait != null) {
+            statementWait.abandon();
+        }
     }
 
     /** Records the result and releases the locks, as {@link Lease#release} does. Call it after {@link #finish}. */

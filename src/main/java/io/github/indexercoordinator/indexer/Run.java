@@ -131,6 +131,10 @@ final class Run implements Lease.Listener {
         work.limitStopTime();
     }
 
+    void abandonStatements() {
+        work.abandonStatements();
+    }
+
     /** Renews without waiting for the next heartbeat, because a store may have lost the locks. */
     void renewNow() {
         work.renewNow();

@@ -25,14 +25,20 @@ import org.slf4j.spi.LoggingEventBuilder;
 /**
  * Kills the database sessions of a run whose processes have exited, and waits until they are gone, the lease has ended
  * or an operator has freed the lock. The lease is renewed only while the database's last answer shows a session in table
- * maintenance, which cannot be interrupted. If the sessions may outlast the lease, the locks are left to expire, and the
- * wait ends early enough for the run's result to be stored. Use it from the host's context.
+ * maintenance, which cannot be interrupted.
+ *
+ * <p>Statements are left behind if they cannot be identified or killed, if they may outlast the lease, or if this process
+ * must exit. The wait then ends at once, so that the run's result is stored, and the locks are left to expire. Use it from
+ * the host's context.
  */
 final class StatementWait {
     private static final Logger LOG = LoggerFactory.getLogger(StatementWait.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** Table maintenance can take hours. */
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(500);
+
+    private static final String EXITING = "its holder is exiting before its statements have ended";
+    private static final String REFUSED = "the MySQL user lacks the privileges to kill its statements";
 
     private final WorkHost host;
     private final DatabaseSessions database;
@@ -47,7 +53,10 @@ final class StatementWait {
     /** As of the database's last answer. */
     private Optional<Session> inMaintenance = Optional.empty();
 
-    private boolean unidentifiable;
+    private Set<Session> refused = Set.of();
+    private Optional<String> whyUnidentifiable = Optional.empty();
+    private boolean attempted;
+    private boolean abandoned;
     private boolean maintenanceLogged;
     private boolean renewalEnded;
     private Duration nextLockCheck;
@@ -78,6 +87,14 @@ final class StatementWait {
         lease.stop();
     }
 
+    /** Leaves the remaining statements behind, but not before the first attempt to kill them. */
+    void abandon() {
+        abandoned = true;
+        if (attempted) {
+            leaveStatements(EXITING);
+        }
+    }
+
     private void poll() {
         Future.succeededFuture()
                 .compose(now -> identify())
@@ -87,13 +104,15 @@ final class StatementWait {
     }
 
     private Future<?> identify() {
-        if (unidentified.isEmpty() || unidentifiable) {
+        if (unidentified.isEmpty() || whyUnidentifiable.isPresent()) {
             return Future.succeededFuture();
         }
         return host.onContext(database.identifyClosed(Set.copyOf(unidentified)))
                 .andThen(found -> {
                     if (found.succeeded()) {
                         identified(found.result());
+                    } else if (DatabaseSessions.isRefusal(found.cause())) {
+                        whyUnidentifiable = Optional.of(REFUSED);
                     }
                 })
                 .otherwiseEmpty();
@@ -101,9 +120,7 @@ final class StatementWait {
 
     private void identified(Optional<Set<Session>> found) {
         if (found.isEmpty() && connections.wereCutOff()) {
-            unidentifiable = true;
-            describe(LogLine.at(LOG, Level.WARN))
-                    .log("the stopped run keeps its lock until it expires: " + DatabaseSessions.UNIDENTIFIABLE);
+            whyUnidentifiable = Optional.of(DatabaseSessions.UNIDENTIFIABLE);
         } else {
             found.ifPresent(sessions::addAll);
             unidentified.clear();
@@ -125,6 +142,7 @@ final class StatementWait {
 
     private void killed(Remaining remaining) {
         sessions.retainAll(remaining.sessions());
+        refused = remaining.refused();
         inMaintenance = remaining.inMaintenance();
         if (inMaintenance.isEmpty() || renewalEnded) {
             lease.stop();
@@ -165,31 +183,43 @@ final class StatementWait {
     }
 
     private void pollAgainOrEnd(boolean freed) {
-        if (unidentifiable && sessions.isEmpty()) {
-            letLocksExpire();
-            return;
-        }
-        if (!sessionsAreGone()) {
-            boolean expired = host.clock().now().compareTo(lease.validUntil()) >= 0;
-            if (!expired && !freed) {
-                boolean slow = unidentifiable || inMaintenance.isPresent();
-                host.timers().after(slow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
-                if (lease.isAboutToEnd() && (inMaintenance.isEmpty() || renewalEnded)) {
-                    letLocksExpire();
-                }
-                return;
-            }
+        attempted = true;
+        boolean expired = host.clock().now().compareTo(lease.validUntil()) >= 0;
+        if (sessionsAreGone()) {
+            end();
+        } else if (isFutile()) {
+            leaveStatements(whyUnidentifiable.orElse(REFUSED));
+        } else if (expired || freed) {
             describe(LogLine.at(LOG, Level.ERROR))
                     .log("the command's statements may still be running in the database; its lock "
                             + (expired ? "has expired" : "was freed"));
+            end();
+        } else if (abandoned) {
+            leaveStatements(EXITING);
+        } else {
+            boolean slow = whyUnidentifiable.isPresent() || inMaintenance.isPresent();
+            host.timers().after(slow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
+            if (lease.isAboutToEnd() && (inMaintenance.isEmpty() || renewalEnded)) {
+                leaveStatements("its statements may outlast the lease");
+            }
         }
+    }
+
+    /** Whether nothing is left to identify, to kill or to renew the lease for. */
+    private boolean isFutile() {
+        return (unidentified.isEmpty() || whyUnidentifiable.isPresent())
+                && refused.containsAll(sessions)
+                && inMaintenance.isEmpty();
+    }
+
+    private void end() {
         lease.stop();
         done.tryComplete();
     }
 
-    /** Known sessions are still killed afterwards. */
-    private void letLocksExpire() {
+    private void leaveStatements(String reason) {
         if (!done.future().isComplete()) {
+            describe(LogLine.at(LOG, Level.WARN)).log("the stopped run keeps its lock until it expires: " + reason);
             renewalEnded = true;
             lease.letExpire();
             done.complete();

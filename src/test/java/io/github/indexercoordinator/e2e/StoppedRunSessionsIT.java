@@ -5,11 +5,14 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.NodeProcess;
+import io.github.indexercoordinator.testing.NotificationSink;
+import io.github.indexercoordinator.testing.Signal;
 import io.github.indexercoordinator.testing.SlowTable;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -38,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SuppressWarnings("NullAway.Init") // each test starts its own server
 final class StoppedRunSessionsIT {
     private static final String SLEEP = "DO SLEEP(600)";
+    private static final String OPTIMIZE = "OPTIMIZE TABLE busy";
     private static final String LOCK = " FROM indexer_lock WHERE name = 'indexer_lock:work'";
 
     private final Vertx vertx = Vertx.vertx();
@@ -49,6 +53,8 @@ final class StoppedRunSessionsIT {
     private NodeProcess node;
     private String settings;
     private int port;
+    private String user = "test";
+    private String moreSettings = "";
 
     StoppedRunSessionsIT(@TempDir Path folder) {
         this.folder = folder;
@@ -76,8 +82,19 @@ final class StoppedRunSessionsIT {
         port = proxy.port();
     }
 
-    /** Only the job's first run sends the statement. It then exits like PHP after a fatal error. */
+    /** An open transaction makes {@link #OPTIMIZE} wait for as long as the test lasts. */
+    private void startServerWithBlockedTable() throws Exception {
+        startServer("MySQL");
+        new MysqlProbe(vertx, server.uri("shop")).tell("CREATE TABLE busy (n INT); BEGIN; SELECT * FROM busy");
+    }
+
     private void run(String statement, String ttl, String timeout) throws Exception {
+        startNodeWithJob(statement, ttl, timeout);
+        request("POST", "triggers/work");
+    }
+
+    /** Only the job's first run sends the statement. It then exits like PHP after a fatal error. */
+    private void startNodeWithJob(String statement, String ttl, String timeout) throws Exception {
         Files.writeString(folder.resolve("job"), """
                 mkdir first || exec mkdir second
                 %s --no-defaults -utest -h127.0.0.1 -P%d shop -e '%s'
@@ -89,9 +106,9 @@ final class StoppedRunSessionsIT {
                 lock: { ttl: %s, heartbeat: 500ms, killGrace: 1s }
                 jobs:
                   work: { command: sh job, directory: %s, timeout: %s, earlyTakeover: true, whenBusy: queue }
-                """.formatted(MariadbProcess.uri(port, "shop"), ttl, folder, timeout);
+                """.formatted(MariadbProcess.uri(port, "shop").replace("test@", user + "@"), ttl, folder, timeout)
+                + moreSettings;
         startNode();
-        request("POST", "triggers/work");
     }
 
     private void startNode() throws Exception {
@@ -244,5 +261,106 @@ final class StoppedRunSessionsIT {
 
         awaitLog("no early takeover");
         assertThat(isLocked()).isTrue();
+    }
+
+    private void assertStoredAndStillLocked(String outcome) throws Exception {
+        JsonObject job = status();
+        assertThat(job.getJsonObject("lastRun").getString("outcome")).isEqualTo(outcome);
+        assertThat(job.getBoolean("stopping")).isTrue();
+        assertThat(isLocked()).isTrue();
+    }
+
+    private void awaitCleanExitAndRestart() throws Exception {
+        assertThat(node.awaitExit()).isZero();
+        startNode();
+        assertThat(request("GET", "status")).doesNotContain("node-crashed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"USAGE", "PROCESS"})
+    void refusedKillStoresTheResultAtOnce(String privilege) throws Exception {
+        startServer("MariaDB");
+        mysql.tell("CREATE USER poor@'127.0.0.1'; GRANT ALL ON shop.* TO poor@'127.0.0.1'");
+        mysql.tell("GRANT " + privilege + " ON *.* TO poor@'127.0.0.1'");
+        user = "poor";
+        run("DO BENCHMARK(1000000000000, 1)", "10m", "2s");
+
+        eventually("the result is stored", () -> status().encode().contains("timed-out"));
+
+        assertStoredAndStillLocked("timed-out");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0s", "1h"})
+    void nodeThatExitsDuringMaintenanceStoresAndNotifiesTheTimeout(String stopWait) throws Exception {
+        startServerWithBlockedTable();
+        NotificationSink sink = new NotificationSink();
+        started.push(sink);
+        moreSettings =
+                "stop: { wait: %s }\nnotify: { targets: [webhook: '%s'] }\n".formatted(stopWait, sink.url("/hook"));
+        run(OPTIMIZE, "10m", "2s");
+        awaitMaintenanceWait();
+
+        node.process().destroy();
+        if (stopWait.equals("1h")) {
+            long first = expiry();
+            eventually("the lease is renewed well beyond killGrace", () -> expiry() > first + 4_000_000);
+            node.process().destroy();
+        }
+
+        awaitCleanExitAndRestart();
+        assertStoredAndStillLocked("timed-out");
+        eventually(
+                "the failure is notified",
+                () -> sink.requests("/hook").toString().contains("failing"));
+    }
+
+    @Test
+    void execEndsItsWaitOnlyOnAFurtherSignal() throws Exception {
+        startServerWithBlockedTable();
+        startNodeWithJob(OPTIMIZE, "10m", "1h");
+        try (CoordinatorProcess exec =
+                CoordinatorProcess.start(folder, "-c", "web1.yaml", "exec", "work", "--", "sh", "job")) {
+            eventually("the statement runs", () -> mysql.runs(OPTIMIZE));
+            exec.signal("TERM");
+            awaitMaintenanceWait();
+            long first = expiry();
+            eventually("the lease is renewed", () -> expiry() > first);
+
+            exec.signal("TERM");
+
+            assertThat(exec.exitCode()).isEqualTo(143);
+        }
+        eventually("the wait has ended", () -> status().getValue("maintenanceSession") == null);
+        assertStoredAndStillLocked("failed");
+    }
+
+    @Test
+    void exitingNodeStoresTheResultOfAWaitingSocketExec() throws Exception {
+        startServerWithBlockedTable();
+        moreSettings = "door: { socket: %s }\n".formatted(folder.resolve("door.sock"));
+        startNodeWithJob(OPTIMIZE, "10m", "1h");
+        String launcher =
+                Path.of("scripts/indexer-coordinator").toAbsolutePath().toString();
+        // The launcher reads the configuration beside the jar.
+        Files.copy(
+                folder.resolve("web1.yaml"),
+                Files.createDirectory(folder.resolve("conf")).resolve("coordinator.yaml"));
+        ProcessBuilder call =
+                new ProcessBuilder(launcher, "exec", "work", "--", "sh", "job").directory(folder.toFile());
+        call.environment()
+                .put(
+                        "COORDINATOR_JAR",
+                        Files.copy(ClassArchive.JAR, folder.resolve("copy.jar")).toString());
+        Process exec = call.start();
+        started.push(() -> exec.destroyForcibly().waitFor());
+        eventually("the statement runs", () -> mysql.runs(OPTIMIZE));
+        Signal.send("TERM", exec.pid());
+        awaitMaintenanceWait();
+
+        node.process().destroy();
+
+        awaitCleanExitAndRestart();
+        assertStoredAndStillLocked("failed");
     }
 }

@@ -129,4 +129,66 @@ final class StatementWaitTest {
         assertThat(fleet.runs()).hasSize(1);
         assertThat(fleet.ledger("work").last().info().outcome()).isEqualTo(RunOutcome.TIMED_OUT);
     }
+
+    @Test
+    void refusedKillEndsTheWaitOnlyAfterMaintenance() throws Exception {
+        database.refusesKills = true;
+        database.inMaintenance.add(new Session(50_000, "client"));
+        startRun();
+        fleet.advanceSeconds(60);
+        assertThat(fleet.published("released", "outcome")).isEmpty();
+
+        database.inMaintenance.clear();
+        fleet.advanceSeconds(1);
+
+        assertTimedOutOnceWithTheLockLeftToExpire();
+    }
+
+    @Test
+    void otherErrorsAreRetried() throws Exception {
+        database.down = true;
+        startRun();
+        fleet.advanceSeconds(6);
+
+        database.down = false;
+        fleet.advanceSeconds(1);
+
+        assertThat(database.killed).hasSize(1);
+        assertThat(fleet.published("released", "outcome")).isEmpty();
+    }
+
+    @Test
+    void stoppingNodeRenewsDuringMaintenanceUntilItMustExit() throws Exception {
+        database.inMaintenance.add(new Session(50_000, "client"));
+        startRun();
+        fleet.advanceSeconds(4);
+        Future<Void> stopped = fleet.job("web1", "work").stop();
+        fleet.job("web1", "work").interrupt();
+        fleet.advanceSeconds(60);
+        assertThat(stopped.isComplete()).isFalse();
+
+        fleet.job("web1", "work").abandonStatements();
+
+        assertThat(stopped.succeeded()).isTrue();
+        assertTimedOutOnceWithTheLockLeftToExpire();
+    }
+
+    @Test
+    void runThatEndsAfterTheExitDeadlineStillGetsOneKill() throws Exception {
+        startRun();
+        fleet.job("web1", "work").abandonStatements();
+
+        fleet.advanceSeconds(3);
+
+        assertThat(database.killed).hasSize(1);
+        assertTimedOutOnceWithTheLockLeftToExpire();
+    }
+
+    private void assertTimedOutOnceWithTheLockLeftToExpire() {
+        assertThat(fleet.ledger("work").last().info().outcome()).isEqualTo(RunOutcome.TIMED_OUT);
+        assertThat(fleet.store().owner("work")).startsWith("web1");
+        fleet.advanceSeconds(60);
+        assertThat(fleet.store().owner("work")).isEmpty();
+        assertThat(fleet.runs()).hasSize(1);
+    }
 }

@@ -19,7 +19,7 @@ final class Database extends FakeSessions {
     public Future<Remaining> kill(Set<Session> sessions) {
         Set<Session> left = sessions.stream().filter(this::isInMaintenance).collect(Collectors.toSet());
         Optional<Session> any = left.stream().findAny();
-        return Future.succeededFuture(new Remaining(left, any));
+        return Future.succeededFuture(new Remaining(left, any, Set.of()));
     }
 
     private boolean isInMaintenance(Session session) {

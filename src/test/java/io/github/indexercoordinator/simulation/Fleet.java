@@ -58,6 +58,9 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis+mysql!,queue,drain"),
             of("redis+mysql!,queue,drain,statements"),
             of("redis+mysql!,queue,drain,statements,proxy"),
+            of("mysql,queue,drain,statements,exit"),
+            of("redis+mysql!,queue,drain,statements,exit"),
+            of("redlock3,queue,drain,statements,exit"),
             of("mysql,queue,stall"),
             of("redis,queue,flush"),
             of("redis+mysql!,queue,split"),
@@ -179,6 +182,11 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     /** Whether a proxy hides the sessions of commands, so that a stopped run leaves its locks to expire. */
     boolean hasProxy() {
         return name.contains("proxy");
+    }
+
+    /** Whether a stopping node exits before the statements of its runs have ended. */
+    boolean limitsStop() {
+        return name.contains("exit");
     }
 
     /** Whether a majority decides. */

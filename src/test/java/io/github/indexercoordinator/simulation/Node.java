@@ -237,6 +237,9 @@ final class Node {
             }
             draining = true;
             after(wait, () -> indexers.values().forEach(JobWorker::interrupt));
+            if (fleet.limitsStop()) {
+                after(wait + Fleet.TTL / 2, () -> indexers.values().forEach(JobWorker::abandonStatements));
+            }
             Future.join(indexers.values().stream().map(JobWorker::drain).toList())
                     .compose(drained -> Future.join(
                             indexers.values().stream().map(JobWorker::stop).toList()))

@@ -21,6 +21,7 @@ public class FakeSessions implements DatabaseSessions {
     public final Set<Session> inMaintenance = new HashSet<>();
     public boolean hasProcessPrivilege = true;
     public boolean behindProxy;
+    public boolean refusesKills;
     public boolean down;
 
     @Override
@@ -58,7 +59,7 @@ public class FakeSessions implements DatabaseSessions {
             return Future.failedFuture("no answer");
         }
         own.stream().filter(session -> !inMaintenance.contains(session)).forEach(killed::add);
-        return Future.succeededFuture(
-                new Remaining(own, own.stream().filter(inMaintenance::contains).findAny()));
+        return Future.succeededFuture(new Remaining(
+                own, own.stream().filter(inMaintenance::contains).findAny(), refusesKills ? own : Set.of()));
     }
 }

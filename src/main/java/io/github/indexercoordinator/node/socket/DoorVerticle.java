@@ -46,9 +46,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +63,7 @@ public final class DoorVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(DoorVerticle.class);
     private static final String SOURCE = "door";
     private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
     private final LiveConfiguration configuration;
     private final DoorSettings settings;
@@ -75,6 +78,7 @@ public final class DoorVerticle extends VerticleBase {
     private final RunPings pings;
     private final Set<SocketClient> clients = new LinkedHashSet<>();
     private final Promise<Void> allDisconnected = Promise.promise();
+    private Supplier<Future<?>> abandonStatements = Future::succeededFuture;
     private boolean stopping;
 
     /**
@@ -137,6 +141,7 @@ public final class DoorVerticle extends VerticleBase {
         ClientLockFiles files = new ClientLockFiles(Path.of(place + "-holds"));
         Lifelines lifelines = new Lifelines(Path.of(place + "-lifelines"));
         SocketLocks locks = new SocketLocks(configuration, host, guards, pings, stores.execHistory(), files);
+        abandonStatements = locks::abandonStatements;
         OrphanedLocks orphans = new OrphanedLocks(vertx, clock, lifelines);
         orphans.resumeAll(files, locks);
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
@@ -188,8 +193,12 @@ public final class DoorVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         stopping = true;
+        Future<?> stored = abandonStatements
+                .get()
+                .timeout(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .otherwiseEmpty();
         List.copyOf(clients).forEach(SocketClient::disconnect);
-        return clients.isEmpty() ? Future.succeededFuture() : allDisconnected.future();
+        return clients.isEmpty() ? stored : Future.join(stored, allDisconnected.future());
     }
 
     private void sweep() {

@@ -19,12 +19,12 @@ import io.vertx.core.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -40,7 +40,7 @@ final class SocketLocks {
     private final EventPublisher history;
     private final ClientLockFiles files;
     private final SecureRandom random = new SecureRandom();
-    private final Set<Exec> active = new HashSet<>();
+    private final Map<Exec, Future<?>> active = new HashMap<>();
     /** Of the most recently used locks. */
     private final Map<String, LedgerMemory> memories = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
         @Override
@@ -148,7 +148,18 @@ final class SocketLocks {
 
     /** Renews every lease at once, because a store has reconnected. */
     void renewAll() {
-        active.forEach(Exec::renewNow);
+        active.keySet().forEach(Exec::renewNow);
+    }
+
+    /** Ends every wait for statements. Completes when the results of those commands are stored. */
+    Future<?> abandonStatements() {
+        List<Future<?>> results = new ArrayList<>();
+        Map.copyOf(active).forEach((exec, result) -> {
+            if (exec.abandonStatements()) {
+                results.add(result);
+            }
+        });
+        return Future.join(results);
     }
 
     private LockTarget target(List<String> names) {
@@ -164,7 +175,7 @@ final class SocketLocks {
     }
 
     private void track(Exec exec, Future<Exec.Result> result) {
-        active.add(exec);
+        active.put(exec, result);
         result.onComplete(over -> active.remove(exec));
     }
 

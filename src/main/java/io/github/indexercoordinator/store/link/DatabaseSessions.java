@@ -15,6 +15,11 @@ public interface DatabaseSessions {
     /** Explains an empty result of {@link #identify}. */
     String UNIDENTIFIABLE = "this node cannot identify a job's MySQL sessions, as happens behind a proxy or NAT";
 
+    /** Whether this node's user lacks a privilege, so that a retry cannot help. */
+    static boolean isRefusal(Throwable cause) {
+        return cause instanceof LinkFailure failure && Set.of("1095", "1227").contains(failure.code());
+    }
+
     /** Whether this is the database server's address. May block on a name lookup. */
     boolean isDatabase(InetSocketAddress remote);
 
@@ -35,7 +40,7 @@ public interface DatabaseSessions {
 
     /**
      * As {@link #identify}, for the connections of processes that have exited. Ignores a connection that another process
-     * has opened again. Fails if this node's user may not see all sessions.
+     * has opened again. Fails with a {@link #isRefusal refusal} if this node's user may not see all sessions.
      */
     Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections);
 
@@ -54,9 +59,10 @@ public interface DatabaseSessions {
      * The sessions that the server still listed.
      *
      * @param inMaintenance one of them whose statement must run to its end, because a table would be damaged otherwise
+     * @param refused those that this node's user may not kill
      */
-    record Remaining(Set<Session> sessions, Optional<Session> inMaintenance) {
-        public static final Remaining NONE = new Remaining(Set.of(), Optional.empty());
+    record Remaining(Set<Session> sessions, Optional<Session> inMaintenance, Set<Session> refused) {
+        public static final Remaining NONE = new Remaining(Set.of(), Optional.empty(), Set.of());
     }
 
     /** Kills these sessions as far as that damages no table. Repeat it until none remains: a rollback takes time. */

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import static io.github.indexercoordinator.store.link.DatabaseSessions.isRefusal;
+
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.guard.TcpTable;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
@@ -29,7 +31,6 @@ public final class MysqlSessions implements DatabaseSessions {
             + " job's account has it; MariaDB before 10.5: SUPER)";
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlSessions.class);
-    private static final Set<String> MISSING_RIGHTS = Set.of("1227", "1095");
 
     /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
     private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
@@ -133,6 +134,7 @@ public final class MysqlSessions implements DatabaseSessions {
 
     private Future<Remaining> kill(MysqlSession own, List<Entry> rows) {
         Set<Session> listed = new HashSet<>();
+        Set<Session> refused = new HashSet<>();
         Optional<Session> inMaintenance = Optional.empty();
         Future<?> killed = Future.succeededFuture();
         for (Entry row : rows) {
@@ -143,18 +145,20 @@ public final class MysqlSessions implements DatabaseSessions {
                 inMaintenance = Optional.of(session);
             }
             if (!maintains || row.server().getInteger("soft_kill") == 1) {
-                killed = killed.compose(previous -> kill(own, session));
+                killed = killed.compose(previous -> kill(own, session)).recover(cause -> {
+                    if (isRefusal(cause)) {
+                        refused.add(session);
+                    }
+                    return Future.succeededFuture(); // It also fails if the session has just ended.
+                });
             }
         }
-        return killed.map(new Remaining(listed, inMaintenance));
+        return killed.map(new Remaining(listed, inMaintenance, refused));
     }
 
     private Future<?> kill(MysqlSession own, Session session) {
         LOG.debug("killing session {}, whose client is gone", session.id());
-        // This also fails if the session has just ended.
-        return own.query(MysqlSession.killStatement(session.id()))
-                .onFailure(this::tell)
-                .otherwiseEmpty();
+        return own.query(MysqlSession.killStatement(session.id())).onFailure(this::tell);
     }
 
     @Override
@@ -172,10 +176,6 @@ public final class MysqlSessions implements DatabaseSessions {
         return requireProcess()
                 .map(true)
                 .recover(cause -> isRefusal(cause) ? Future.succeededFuture(false) : Future.failedFuture(cause));
-    }
-
-    private static boolean isRefusal(Throwable cause) {
-        return cause instanceof LinkFailure failure && MISSING_RIGHTS.contains(failure.code());
     }
 
     private void tell(Throwable cause) {
