@@ -122,6 +122,12 @@ public final class NodeVerticle extends VerticleBase {
         return jobs == null ? Future.failedFuture("the node has not started") : jobs.apply(next);
     }
 
+    void retryMysqlLogin() {
+        Optional.ofNullable(parts)
+                .flatMap(node -> node.stores.mysql())
+                .ifPresent(mysql -> mysql.link().retryLogin());
+    }
+
     /** Whether any node runs this job, which need not be configured. */
     Future<Boolean> isRunning(String job) {
         return RemovedJob.isRunning(job, Objects.requireNonNull(parts).stores.operations());

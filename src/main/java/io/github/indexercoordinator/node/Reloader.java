@@ -37,6 +37,7 @@ public final class Reloader {
 
     /** Applies the file. If it is invalid, the active configuration stays and the errors are reported. */
     public void reload(ConfigurationSource source) {
+        node.retryMysqlLogin();
         synchronized (node.reloadLock) {
             applyFile(source);
         }

@@ -143,8 +143,13 @@ final class Link<S extends Link.Session> {
                 .build();
         this.server = server;
         this.listener = listener;
-        this.backoff = new Backoff(MIN_BACKOFF, MAX_BACKOFF, random);
+        this.backoff = backoff(random);
         context.runOnContext(start -> connect());
+    }
+
+    /** The pauses between connection attempts. */
+    static Backoff backoff(RandomGenerator random) {
+        return new Backoff(MIN_BACKOFF, MAX_BACKOFF, random);
     }
 
     boolean isUp() {
@@ -363,6 +368,16 @@ final class Link<S extends Link.Session> {
                 retry();
             } else {
                 abandon.run();
+            }
+        });
+    }
+
+    /** Ends the pause before the next attempt, if there is one. */
+    void retryNow() {
+        context.runOnContext(hop -> {
+            if (vertx.cancelTimer(retryTimer)) {
+                backoff.reset();
+                connect();
             }
         });
     }

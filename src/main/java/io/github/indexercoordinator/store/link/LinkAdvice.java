@@ -38,6 +38,8 @@ public enum LinkAdvice {
             case "NOREPLICAS" -> "restore its replicas, or lower min-replicas-to-write";
             case "1045", "1698", "1130" ->
                 "MySQL refuses the login: check the user and password, and that the account may connect from this host";
+            case "1129" ->
+                "this host has exceeded max_connect_errors: check its TLS settings and the network, then run mysqladmin flush-hosts on the server";
             case "1044", "1049" -> "check the database in mysql.uri, and whether the user may use it";
             case "1205" -> "a backup or another session has locked the table; see SHOW PROCESSLIST";
             case "1047" -> "connect to a Galera member that has quorum";

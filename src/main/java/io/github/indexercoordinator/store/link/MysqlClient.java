@@ -35,13 +35,20 @@ final class MysqlClient {
     /** For an orderly logout, without which the server logs an aborted connection. */
     private static final Duration LOGOUT_LIMIT = Duration.ofMillis(100);
 
-    private final SocketClosingDriver driver = new SocketClosingDriver();
-    private final int connectMillis;
+    private final SocketClosingDriver driver;
+    private final int loginMillis;
     private final Pool pool;
     private final Future<MySQLConnectOptions> connectOptions;
 
-    private MysqlClient(Vertx vertx, MysqlAddress address, Supplier<MySQLConnectOptions> options) {
-        connectMillis = (int) connectLimit(address.timeout()).toMillis();
+    private MysqlClient(
+            Vertx vertx,
+            MysqlAddress address,
+            Duration limit,
+            MysqlHandshake handshake,
+            Supplier<MySQLConnectOptions> options) {
+        driver = new SocketClosingDriver(handshake);
+        int connectMillis = (int) connectLimit(address.timeout()).toMillis();
+        loginMillis = Math.max(connectMillis, (int) limit.toMillis());
         connectOptions = ConnectionSettings.read(vertx, options);
         pool = driver.createPool(
                 vertx,
@@ -49,14 +56,15 @@ final class MysqlClient {
                 new PoolOptions()
                         .setMaxSize(1)
                         // Later than our own limit: a pool never finishes closing after its timeout has fired.
-                        .setConnectionTimeout(2 * connectMillis)
+                        .setConnectionTimeout(loginMillis + connectMillis)
                         .setConnectionTimeoutUnit(TimeUnit.MILLISECONDS),
                 new NetClientOptions().setTcpKeepAlive(true).setTcpNoDelay(true).setConnectTimeout(connectMillis),
                 null);
     }
 
-    static MysqlClient of(Vertx vertx, MysqlAddress address) {
-        return new MysqlClient(vertx, address, () -> connectOptions(address));
+    /** @param limit extends the time for the login, but not for opening its connection */
+    static MysqlClient of(Vertx vertx, MysqlAddress address, Duration limit, MysqlHandshake handshake) {
+        return new MysqlClient(vertx, address, limit, handshake, () -> connectOptions(address));
     }
 
     /**
@@ -67,6 +75,8 @@ final class MysqlClient {
         return new MysqlClient(
                 vertx,
                 address,
+                Duration.ZERO,
+                new MysqlHandshake(),
                 () -> new TlsOnAnyTransport(connectOptions(address))
                         .setSslMode(SslMode.PREFERRED)
                         .setSslOptions(new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("")));
@@ -74,7 +84,7 @@ final class MysqlClient {
 
     Future<SqlConnection> logIn() {
         return connectOptions
-                .compose(read -> pool.getConnection().timeout(connectMillis, TimeUnit.MILLISECONDS))
+                .compose(read -> pool.getConnection().timeout(loginMillis, TimeUnit.MILLISECONDS))
                 .map(LocalInfileGuard::protect);
     }
 
@@ -95,11 +105,16 @@ final class MysqlClient {
 
     /** Closing a pool waits for its pending handshake or statement. Only the connection factory closes the socket. */
     private static final class SocketClosingDriver extends MySQLDriver {
+        private final MysqlHandshake handshake;
         private @Nullable ConnectionFactory<MySQLConnectOptions> factory;
+
+        SocketClosingDriver(MysqlHandshake handshake) {
+            this.handshake = handshake;
+        }
 
         @Override
         public ConnectionFactory<MySQLConnectOptions> createConnectionFactory(Vertx vertx, NetClientOptions options) {
-            factory = super.createConnectionFactory(vertx, options);
+            factory = super.createConnectionFactory(handshake.observing(vertx), options);
             return factory;
         }
 

@@ -1,16 +1,22 @@
 package io.github.indexercoordinator.store.link;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.ClosedConnectionException;
 import io.vertx.sqlclient.SqlConnection;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Opens the successive sessions of one link, each with server-side time limits. Used on the link's context only. */
-final class MysqlConnector {
+final class MysqlConnector implements LoginGate.Client {
     private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(2);
     private static final String ACCESS_DENIED = "1045";
 
     /** Several health checks long. The server then drops a session whose client has vanished. */
@@ -20,33 +26,101 @@ final class MysqlConnector {
     private final MysqlAddress address;
     private final Duration statementLimit;
     private final AbandonedStatements abandoned;
+    private final LoginGate gate;
+    private volatile Runnable retry = () -> {};
+    private volatile Runnable cancelLongLogin = () -> {};
+    private long lookupTimer = -1;
+    private boolean stopped;
     private boolean triedPasswordCache;
     private volatile Future<Void> closing = Future.succeededFuture();
 
     /** @param statementLimit how long the server may work on one statement */
-    MysqlConnector(Vertx vertx, MysqlAddress address, Duration statementLimit) {
+    MysqlConnector(Vertx vertx, MysqlAddress address, Duration statementLimit, LoginGate gate) {
         this.vertx = vertx;
         this.address = address;
         this.statementLimit = statementLimit;
+        this.gate = gate;
         abandoned = new AbandonedStatements(address);
     }
 
-    /** The session's future fails with a {@link LinkFailure}. */
+    /** Sets the action that makes the link skip its pause. Any thread. */
+    void onRetry(Runnable action) {
+        retry = action;
+    }
+
+    @Override
+    public void retryNow() {
+        try {
+            cancelLongLogin.run();
+            retry.run();
+        } catch (RejectedExecutionException vertxClosed) {
+            // That must not fail the login of a link on a different Vert.x instance.
+        }
+    }
+
+    /** The session's future fails with a {@link LinkFailure}. Abandoning an attempt ends the use of this connector. */
     Link.Opening<MysqlSession> open() {
-        MysqlClient client = MysqlClient.of(vertx, address);
-        Future<MysqlSession> session = client.logIn()
-                .recover(cause -> retryWithCachedPassword(client, cause))
+        try {
+            return open(gate.admit(this));
+        } catch (LinkFailure lastProbe) {
+            return new Link.Opening<>(Future.failedFuture(lastProbe), this::stop);
+        }
+    }
+
+    private Link.Opening<MysqlSession> open(Optional<Duration> longLimit) {
+        MysqlHandshake handshake = new MysqlHandshake();
+        MysqlClient client = MysqlClient.of(vertx, address, longLimit.orElse(Duration.ZERO), handshake);
+        Future<SqlConnection> login = longLimit.isPresent() ? cancellable(client.logIn()) : client.logIn();
+        Future<MysqlSession> session = login.recover(cause -> retryWithCachedPassword(client, cause))
                 .map(connection -> {
                     triedPasswordCache = false;
+                    gate.succeeded(this);
                     return new MysqlSession(vertx, address, () -> close(client), connection, abandoned.tag());
                 })
                 .recover(cause -> {
                     close(client);
-                    return Future.failedFuture(loginFailure(cause));
+                    return Future.failedFuture(failed(handshake, cause));
                 });
-        return new Link.Opening<>(session, () -> close(client))
+        Runnable abandon = () -> {
+            stop();
+            close(client);
+        };
+        return new Link.Opening<>(session, abandon)
                 .afterSetup(this::setLimits, MysqlErrors::of)
                 .afterSetup(abandoned::kill, MysqlErrors::of);
+    }
+
+    private Future<SqlConnection> cancellable(Future<SqlConnection> login) {
+        Promise<SqlConnection> result = Promise.promise();
+        Context context = vertx.getOrCreateContext();
+        cancelLongLogin = () -> context.runOnContext(hop -> result.tryFail(new CancellationException("no response")));
+        login.onSuccess(result::tryComplete).onFailure(result::tryFail);
+        return result.future();
+    }
+
+    private LinkFailure failed(MysqlHandshake handshake, Throwable cause) {
+        LinkFailure failure =
+                loginFailure(handshake.refusal().map(Throwable.class::cast).orElse(cause));
+        if (stopped) {
+            return failure;
+        }
+        LinkFailure reported = gate.failed(this, handshake.classify(cause), failure);
+        watchAddress();
+        return reported;
+    }
+
+    /** A failover through DNS must not wait for the next probe. */
+    private void watchAddress() {
+        vertx.cancelTimer(lookupTimer);
+        if (gate.isProber(this) && address.socket().isEmpty()) {
+            Link.resolve(vertx, address.host()).onSuccess(gate::resolved);
+            lookupTimer = vertx.setTimer(LOOKUP_INTERVAL.toMillis(), due -> watchAddress());
+        }
+    }
+
+    private void stop() {
+        stopped = true;
+        gate.leave(this);
     }
 
     private void close(MysqlClient client) {
@@ -77,6 +151,7 @@ final class MysqlConnector {
             close(temporary);
             if (login.cause() instanceof TimeoutException) {
                 triedPasswordCache = false;
+                return Future.failedFuture(login.cause()); // This handshake is unfinished too.
             }
             return login.succeeded() ? client.logIn() : Future.failedFuture(cause);
         });
@@ -88,7 +163,6 @@ final class MysqlConnector {
         if (cause instanceof ClosedConnectionException
                 || cause instanceof IndexOutOfBoundsException
                 || reason.startsWith("minimumReadableBytes")) {
-            // The client cannot decode an error that the server sends in place of its handshake.
             reason =
                     "the server refused the connection; it may have reached max_connections, be shutting down, or not allow this host";
         } else if (failure.code().equals(ACCESS_DENIED) && !address.encrypted()) {

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 final class MysqlErrors {
     /** The client's dressing of what the server said. */
     private static final Pattern WORDS = Pattern.compile("(?s)\\{errorMessage=(.*), errorCode=.*");
-    /** Access denied, unknown database, no permission for a table, column or command. */
-    private static final Set<Integer> FAULTS = Set.of(1044, 1045, 1049, 1130, 1142, 1143, 1227, 1370, 1698);
+    /** Access denied, unknown database, blocked host, no permission for a table, column or command. */
+    private static final Set<Integer> FAULTS = Set.of(1044, 1045, 1049, 1129, 1130, 1142, 1143, 1227, 1370, 1698);
 
     private MysqlErrors() {}
 
@@ -20,14 +20,17 @@ final class MysqlErrors {
             return failure;
         }
         if (cause instanceof MySQLException error) {
-            String code = Integer.toString(error.getErrorCode());
-            Kind kind = FAULTS.contains(error.getErrorCode()) ? Kind.FAULT : Kind.REFUSED;
-            return new LinkFailure(kind, code, FailureText.printable(code + " " + words(error)));
+            return of(error.getErrorCode(), words(error));
         }
         String message = String.valueOf(cause.getMessage());
         return message.startsWith("Connection is not active now")
                 ? LinkFailure.notSent(message)
                 : LinkFailure.of(cause);
+    }
+
+    static LinkFailure of(int code, String text) {
+        Kind kind = FAULTS.contains(code) ? Kind.FAULT : Kind.REFUSED;
+        return new LinkFailure(kind, Integer.toString(code), FailureText.printable(code + " " + text));
     }
 
     private static String words(MySQLException error) {

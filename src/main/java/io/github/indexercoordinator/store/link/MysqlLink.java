@@ -61,7 +61,7 @@ public final class MysqlLink {
             Function<MysqlSession, Future<Void>> setup,
             HealthCheck<MysqlSession> health) {
         this.address = address;
-        connector = new MysqlConnector(vertx, address, statementLimit);
+        connector = new MysqlConnector(vertx, address, statementLimit, LoginGate.of(address));
         Link.Server<MysqlSession> server = new Link.Server<>(
                 address.title(),
                 address.name(),
@@ -71,6 +71,7 @@ public final class MysqlLink {
                 MysqlErrors::of,
                 LinkAdvice.MYSQL);
         link = new Link<>(vertx, server, random, listener);
+        connector.onRetry(link::retryNow);
     }
 
     static Future<?> ping(MysqlSession session) {
@@ -110,6 +111,11 @@ public final class MysqlLink {
     /** The same, ahead of the waiting operations with a lower priority. */
     public <T> Future<T> use(Priority priority, Function<MysqlSession, Future<T>> operation) {
         return link.use(session -> session.operations().submit(priority, () -> operation.apply(session)));
+    }
+
+    /** Tries a login at once, if unfinished handshakes have slowed down this process's attempts with the server. */
+    public void retryLogin() {
+        LoginGate.of(address).probeNow();
     }
 
     /** Reports a failed operation. The link reconnects if the thorough health check fails too. */

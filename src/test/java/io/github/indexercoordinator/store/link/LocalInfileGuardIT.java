@@ -23,7 +23,7 @@ final class LocalInfileGuardIT {
         MysqlAddress address = new MysqlAddress(
                 MariadbProcess.shared().uri("shop"), () -> "", TlsSettings.STANDARD, limit, limit, "test");
         Vertx vertx = Vertx.vertx();
-        MysqlClient client = MysqlClient.of(vertx, address);
+        MysqlClient client = MysqlClient.of(vertx, address, Duration.ZERO, new MysqlHandshake());
         try {
             SqlConnection session = answer(client.logIn());
             answer(session.query("CREATE TEMPORARY TABLE received (line TEXT)").execute());

@@ -1,0 +1,180 @@
+package io.github.indexercoordinator.store.link;
+
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.SystemBootClock;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits this process's unfinished handshakes with one MySQL server. After {@code max_connect_errors} of them in a row,
+ * the server blocks the whole host, including the application on it.
+ *
+ * <p>From the first unfinished handshake until a login succeeds, only one client probes. It keeps its own pace for a
+ * minute, which covers a restart, and then slows down. Thread-safe.
+ */
+final class LoginGate {
+    private static final Duration FULL_PACE = Duration.ofMinutes(1);
+    private static final Duration FIRST_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
+
+    /** Static, because the server counts per host, and a node's sessions belong to several Vert.x instances. */
+    private static final Map<List<?>, LoginGate> GATES = new ConcurrentHashMap<>();
+
+    private static final BootClock HOST_CLOCK = SystemBootClock.ofThisHost();
+
+    private final BootClock clock;
+    private final InstantSource wallClock;
+    private final Set<Client> waiting = new HashSet<>();
+    private @Nullable Probing probing;
+
+    /** One link, which repeats its login until it succeeds or {@link #leave leaves}. */
+    interface Client {
+        /** Skips the pause before the next login, or replaces one that is being kept open. Must not block. */
+        void retryNow();
+    }
+
+    /** How a login has failed. */
+    enum Failure {
+        /** The server does not count it: the connection, the host or the password was refused. */
+        HARMLESS,
+        /** The server accepted the connection, and did not respond in time. An open login notices its recovery. */
+        SILENT,
+        /** The handshake broke off after the server's greeting, as with a TLS error. */
+        ABORTED
+    }
+
+    private static final class Probing {
+        private final Client prober;
+        private final Duration slowFrom;
+        /** Separate, so that one aborted handshake at the end of a long silence causes no long pause. */
+        private final Map<Failure, Duration> intervals = new EnumMap<>(Failure.class);
+
+        private final Set<InetAddress> addresses = new HashSet<>();
+        private LinkFailure lastFailure;
+        private Duration admittedAt = Duration.ZERO;
+        private Duration notBefore = Duration.ZERO;
+
+        Probing(Client prober, Duration slowFrom, LinkFailure lastFailure) {
+            this.prober = prober;
+            this.slowFrom = slowFrom;
+            this.lastFailure = lastFailure;
+        }
+
+        boolean isSlow() {
+            return admittedAt.compareTo(slowFrom) >= 0;
+        }
+
+        Duration interval(Failure kind) {
+            return intervals.getOrDefault(kind, FIRST_INTERVAL);
+        }
+    }
+
+    LoginGate(BootClock clock, InstantSource wallClock) {
+        this.clock = clock;
+        this.wallClock = wallClock;
+    }
+
+    /** Embedded nodes with different accounts or TLS settings cannot probe for each other. */
+    static LoginGate of(MysqlAddress address) {
+        return GATES.computeIfAbsent(
+                List.of(address.hostAndPort(), address.user(), address.encrypted(), address.tls()),
+                server -> new LoginGate(HOST_CLOCK, InstantSource.system()));
+    }
+
+    /**
+     * Permits one login.
+     *
+     * @return how long to keep it open if the server is silent; empty for the usual limit
+     * @throws LinkFailure the last probe's failure, if this client must not log in now
+     */
+    synchronized Optional<Duration> admit(Client client) throws LinkFailure {
+        if (probing == null) {
+            return Optional.empty();
+        }
+        Duration now = clock.now();
+        if (!isProber(client) || now.compareTo(probing.notBefore) < 0) {
+            waiting.add(client);
+            throw probing.lastFailure;
+        }
+        probing.admittedAt = now;
+        return probing.isSlow() ? Optional.of(probing.interval(Failure.SILENT)) : Optional.empty();
+    }
+
+    /** Records a failed login. The result also names the time of the next one, if that is delayed. */
+    synchronized LinkFailure failed(Client client, Failure kind, LinkFailure cause) {
+        if (probing == null && kind != Failure.HARMLESS) {
+            probing = new Probing(client, clock.now().plus(FULL_PACE), cause);
+        }
+        if (probing == null) {
+            return cause;
+        }
+        waiting.add(client);
+        if (!isProber(client)) {
+            return cause;
+        }
+        probing.lastFailure = kind != Failure.HARMLESS && probing.isSlow() ? slowDown(probing, kind, cause) : cause;
+        return probing.lastFailure;
+    }
+
+    private LinkFailure slowDown(Probing state, Failure kind, LinkFailure cause) {
+        Duration interval = state.interval(kind);
+        state.intervals.put(kind, Collections.min(List.of(interval.multipliedBy(2), LONGEST_INTERVAL)));
+        state.notBefore = state.admittedAt.plus(interval);
+        Duration pause = state.notBefore.minus(clock.now());
+        if (pause.toSeconds() <= 0) {
+            return cause;
+        }
+        Instant next = wallClock.instant().plus(pause).truncatedTo(ChronoUnit.SECONDS);
+        return cause.reworded(
+                cause.kind(),
+                cause.getMessage() + "; to stay below max_connect_errors, the next attempt is at " + next
+                        + " or on a reload");
+    }
+
+    /** A successful login resets the server's count, so all clients may log in again. */
+    synchronized void succeeded(Client client) {
+        waiting.remove(client);
+        probing = null;
+        waiting.forEach(Client::retryNow);
+        waiting.clear();
+    }
+
+    /** The client makes no more attempts. */
+    synchronized void leave(Client client) {
+        waiting.remove(client);
+        if (isProber(client)) {
+            probing = null;
+        }
+    }
+
+    synchronized boolean isProber(Client client) {
+        return probing != null && probing.prober.equals(client);
+    }
+
+    /** Reports the server's current address. Only a new one is probed at once, because DNS may rotate among several. */
+    synchronized void resolved(InetAddress address) {
+        if (probing != null && probing.addresses.add(address) && probing.addresses.size() > 1) {
+            probeNow();
+        }
+    }
+
+    /** Allows one more probe at once. The intervals keep their length. */
+    synchronized void probeNow() {
+        if (probing != null && probing.isSlow()) {
+            probing.notBefore = Duration.ZERO;
+            probing.prober.retryNow();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.github.indexercoordinator.store.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.store.link.LoginGate.Failure;
+import io.github.indexercoordinator.testing.VirtualTime;
+import io.github.indexercoordinator.time.Timers;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A node's five sessions during a long outage. */
+final class LoginGateTest {
+    private static final Duration MOMENT = Duration.ofSeconds(2);
+
+    private final VirtualTime time = new VirtualTime();
+    private final LoginGate gate = new LoginGate(time, () -> Instant.EPOCH.plus(time.now()));
+    private final Random random = new Random(1);
+    private final List<Session> sessions =
+            Stream.generate(Session::new).limit(5).toList();
+    private Failure fault = Failure.ABORTED;
+    private boolean healthy;
+    private int logins;
+
+    private final class Session implements LoginGate.Client {
+        private final Backoff backoff = Link.backoff(random);
+        private Timers.Timer next = time.after(Duration.ZERO, this::logIn);
+        private String error = "";
+        private boolean up;
+
+        private void logIn() {
+            try {
+                Duration limit = gate.admit(this).orElse(MOMENT);
+                logins++;
+                next = time.after(fault == Failure.SILENT ? limit : Duration.ZERO, this::loginEnded);
+            } catch (LinkFailure denied) {
+                failed(denied);
+            }
+        }
+
+        private void loginEnded() {
+            up = healthy;
+            if (up) {
+                gate.succeeded(this);
+            } else {
+                failed(gate.failed(this, fault, LinkFailure.notSent("down")));
+            }
+        }
+
+        private void failed(LinkFailure cause) {
+            error = String.valueOf(cause.getMessage());
+            next = time.after(backoff.next(), this::logIn);
+        }
+
+        @Override
+        public void retryNow() {
+            next.cancel();
+            next = time.after(Duration.ZERO, this::logIn);
+        }
+    }
+
+    private int loginsDuring(Duration period) {
+        int before = logins;
+        time.advance(period);
+        return logins - before;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SILENT", "ABORTED"})
+    void dayHasFewerThanAHundredUnfinishedHandshakes(Failure kind) {
+        fault = kind;
+
+        assertThat(loginsDuring(Duration.ofDays(1))).isLessThan(100);
+        assertThat(loginsDuring(Duration.ofDays(1))).isBetween(23, 24);
+    }
+
+    @Test
+    void recoveryInTheFirstMinuteIsNotDelayed() {
+        time.advance(Duration.ofSeconds(59));
+        healthy = true;
+        time.advance(MOMENT);
+
+        assertThat(sessions).allMatch(session -> session.up);
+    }
+
+    @Test
+    void refusedPortIsNeverSlowedDown() {
+        time.advance(MOMENT);
+        fault = Failure.HARMLESS;
+        time.advance(Duration.ofHours(3));
+        healthy = true;
+        time.advance(MOMENT);
+
+        assertThat(sessions).allMatch(session -> session.up);
+    }
+
+    @Test
+    void reloadAllowsOneProbeAndEverySessionNamesTheNext() {
+        time.advance(Duration.ofHours(3));
+        gate.probeNow();
+
+        assertThat(loginsDuring(Duration.ofMinutes(59))).isOne();
+        assertThat(sessions).allMatch(session -> session.error.contains("next attempt is at 1970-01-01T05:00:00Z"));
+    }
+
+    @Test
+    void onlyANewAddressIsProbedAtOnce() throws Exception {
+        InetAddress first = InetAddress.getByAddress(new byte[] {10, 0, 0, 1});
+        time.advance(Duration.ofHours(3));
+        gate.resolved(first);
+        assertThat(loginsDuring(MOMENT)).isZero();
+
+        gate.resolved(InetAddress.getByAddress(new byte[] {10, 0, 0, 2}));
+        assertThat(loginsDuring(MOMENT)).isOne();
+
+        gate.resolved(first);
+        assertThat(loginsDuring(MOMENT)).isZero();
+    }
+
+    @Test
+    void successRestoresTheFullPace() {
+        time.advance(Duration.ofHours(3));
+        gate.succeeded(() -> {});
+
+        assertThat(loginsDuring(Duration.ofMinutes(1))).isGreaterThan(30);
+    }
+
+    @Test
+    void closedProberIsReplaced() {
+        time.advance(MOMENT);
+        Session prober = sessions.stream().filter(gate::isProber).findAny().orElseThrow();
+        prober.next.cancel();
+        gate.leave(prober);
+
+        assertThat(loginsDuring(MOMENT)).isPositive();
+    }
+}
