@@ -42,7 +42,7 @@ public final class GuardLauncher implements CommandLauncher {
     private static final String SCRIPT = JarText.read("/guard/guard.sh");
 
     /** Many jobs can be due in the same second. Starting all at once would slow each start down to its time limit. */
-    private static final int STARTS_AT_ONCE = 8;
+    static final int STARTS_AT_ONCE = 8;
 
     private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
 
@@ -60,11 +60,15 @@ public final class GuardLauncher implements CommandLauncher {
     private final Executor threads;
 
     GuardLauncher(GuardTools tools, RunCgroups cgroups, Path proc, BootClock clock) {
+        this(tools, cgroups, proc, clock, Executors.newCachedThreadPool(new DaemonThreads("guard")));
+    }
+
+    GuardLauncher(GuardTools tools, RunCgroups cgroups, Path proc, BootClock clock, Executor threads) {
         this.tools = tools;
         this.cgroups = cgroups;
         this.proc = proc;
         this.clock = clock;
-        this.threads = Executors.newCachedThreadPool(new DaemonThreads("guard"));
+        this.threads = threads;
         turns.allowCoreThreadTimeOut(true);
     }
 
@@ -90,16 +94,23 @@ public final class GuardLauncher implements CommandLauncher {
         BackgroundStart start = new BackgroundStart(command, first);
         threads.execute(() -> reportFailure(start, () -> {
             check(command);
-            inTurn(() -> reportFailure(start, () -> start.started(startGuard(command, start, output))));
+            inTurn(start, () -> start.started(startGuard(command, start, output)));
         }));
         return start;
     }
 
     /** A slow start gives up its turn, so that it does not hold up the jobs behind it. */
-    private void inTurn(Runnable start) {
-        turns.execute(() -> CompletableFuture.runAsync(start, threads)
-                .completeOnTimeout(null, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS)
-                .join());
+    private void inTurn(BackgroundStart start, Step step) {
+        turns.execute(() -> reportFailure(start, () -> {
+            // Not runAsync, which skips its task if the timeout completes the future before the thread runs.
+            CompletableFuture<Void> turn = new CompletableFuture<>();
+            threads.execute(() -> {
+                reportFailure(start, step);
+                turn.complete(null);
+            });
+            turn.completeOnTimeout(null, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }));
     }
 
     private interface Step {

@@ -189,6 +189,7 @@ final class GuardedRun implements GuardedProcess {
             firstWord.complete("started");
         } else if (words[0].equals("refused")) {
             concluding.set(true);
+            ended.tryFail(refusal()); // awaitStart may have just timed out, and then does not report it.
             firstWord.complete("refused");
         } else if (words[0].equals("lingering")) {
             aboutToKillChildren.tryComplete();
@@ -229,10 +230,14 @@ final class GuardedRun implements GuardedProcess {
     /** The guard is gone; unless it has said its last word, what it did not do is done now. */
     private void guardGone() {
         if (concluding.compareAndSet(false, true)) {
-            processes
-                    .end(guard, command.runId(), killBy())
-                    .onSuccess(this::endAfterOutput)
-                    .onFailure(ended::tryFail);
+            try {
+                processes
+                        .end(guard, command.runId(), killBy())
+                        .onSuccess(this::endAfterOutput)
+                        .onFailure(ended::tryFail);
+            } catch (RuntimeException | Error unexpected) {
+                ended.tryFail(new UnprovenEndException("cannot search for the run's processes: " + unexpected));
+            }
         }
         firstWord.complete("gone");
     }
@@ -291,8 +296,7 @@ final class GuardedRun implements GuardedProcess {
             guardGone();
         }
         if (word.equals("refused")) {
-            throw CommandStartException.mishap(
-                    "run " + command.runId() + " was not started: its lease was about to expire");
+            throw refusal();
         }
         if (word.isEmpty() && limit.equals(START_LIMIT) && ended.future().succeeded()) {
             // The shell reads its working directory when it starts.
@@ -304,6 +308,11 @@ final class GuardedRun implements GuardedProcess {
         if (!word.equals("started") && ended.future().succeeded()) {
             throw CommandStartException.mishap("the guard of run " + command.runId() + " did not start its command");
         }
+    }
+
+    private CommandStartException refusal() {
+        return CommandStartException.mishap(
+                "run " + command.runId() + " was not started: its lease was about to expire");
     }
 
     private synchronized Duration stopAt() {
