@@ -147,6 +147,7 @@ final class CrashMarker {
                         Files.deleteIfExists(file);
                     }
                 })
+                .copy() // A timeout of the original would cancel a deletion that has not started.
                 .completeOnTimeout(null, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

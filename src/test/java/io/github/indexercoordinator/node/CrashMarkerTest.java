@@ -50,6 +50,19 @@ final class CrashMarkerTest {
     }
 
     @Test
+    void markerIsDeletedEvenIfTheStopHasGivenUpWaiting() throws Exception {
+        Files.writeString(file, marker.put("process", "earlier").encode());
+        CompletableFuture<Void> diskResponds = new CompletableFuture<>();
+        CrashMarker next = new CrashMarker(state, configuration, Instant.EPOCH);
+        next.start(leftover -> diskResponds.join());
+
+        next.close().toCompletableFuture().get();
+        diskResponds.complete(null);
+
+        eventually("the marker is deleted", () -> Files.notExists(file));
+    }
+
+    @Test
     void liveNodeIsNoLeftoverAfterTheWallClockWasSet() throws Exception {
         assertThat(isLeftover(marker.put("started", OTHER_TIME))).isFalse();
     }
