@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +32,12 @@ final class Contender implements AutoCloseable {
     private @Nullable MariadbProcess mariadb;
     private @Nullable MysqlProbe mysql;
 
-    private record Counters(long triggered, long ended, long triggeredAt, long startedAt, long endedAt) {
+    private record Counters(long triggered, long ended, long skipped, long triggeredAt, long startedAt, long endedAt) {
         Counters plus(Counters other) {
             return new Counters(
                     triggered + other.triggered,
                     ended + other.ended,
+                    skipped + other.skipped,
                     Math.max(triggeredAt, other.triggeredAt),
                     Math.max(startedAt, other.startedAt),
                     Math.max(endedAt, other.endedAt));
@@ -80,7 +82,7 @@ final class Contender implements AutoCloseable {
 
     @CanIgnoreReturnValue
     private Counters askAll(String command) throws IOException {
-        Counters sum = new Counters(0, 0, 0, 0, 0);
+        Counters sum = new Counters(0, 0, 0, 0, 0, 0);
         for (Process jvm : jvms) {
             sum = sum.plus(ask(jvm, command));
         }
@@ -97,27 +99,33 @@ final class Contender implements AutoCloseable {
                         .skip(1)
                         .mapToLong(Long::parseLong)
                         .toArray();
-                return new Counters(values[0], values[1], values[2], values[3], values[4]);
+                return new Counters(values[0], values[1], values[2], values[3], values[4], values[5]);
             }
             System.err.println(kind.label + ": " + line);
         }
         throw new IOException(kind.label + " has exited");
     }
 
-    /** Fails if any trigger gets no successful run. */
+    /** Fails if a trigger is neither skipped nor followed by a successful run. */
     private Counters awaitIdle() throws Exception {
         Eventually.eventually(kind.label + " has run all triggers", () -> {
             Counters now = askAll("report");
-            return now.triggered() == now.ended();
+            return now.triggered() == now.ended() + now.skipped();
         });
         return askAll("report");
     }
 
-    /** Milliseconds from a single trigger to the job's first line, or to the end of a command. */
-    double latency(String job) throws Exception {
+    long skippedTriggers() throws IOException {
+        return askAll("report").skipped();
+    }
+
+    /** Milliseconds from a single trigger to the job's first line, or to the end of a command; empty if it is skipped. */
+    OptionalDouble latency(String job) throws Exception {
+        long skippedBefore = skippedTriggers();
         ask(jvms.get(0), job);
         Counters after = awaitIdle();
-        return ((kind.spawns() ? after.endedAt() : after.startedAt()) - after.triggeredAt()) / 1e6;
+        long nanos = (kind.spawns() ? after.endedAt() : after.startedAt()) - after.triggeredAt();
+        return after.skipped() > skippedBefore ? OptionalDouble.empty() : OptionalDouble.of(nanos / 1e6);
     }
 
     /** Triggers each job again as soon as its run has ended. */

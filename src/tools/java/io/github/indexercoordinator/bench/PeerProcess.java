@@ -26,6 +26,7 @@ public final class PeerProcess {
 
     private final AtomicLong triggered = new AtomicLong();
     private final AtomicLong ended = new AtomicLong();
+    private final AtomicLong skipped = new AtomicLong();
     private volatile Consumer<String> scheduler = job -> {};
     // The monotonic clock is the same in all processes of a host.
     private volatile long triggeredAt;
@@ -76,7 +77,9 @@ public final class PeerProcess {
             default -> trigger(command);
         }
         long ends = ended.get();
-        System.out.println(REPLY + triggered + " " + ends + " " + triggeredAt + " " + startedAt + " " + endedAt);
+        long skips = skipped.get();
+        System.out.println(
+                REPLY + triggered + " " + ends + " " + skips + " " + triggeredAt + " " + startedAt + " " + endedAt);
     }
 
     private void trigger(String job) {
@@ -128,7 +131,18 @@ public final class PeerProcess {
                     : builder.job(job, context -> work());
         }
         EmbeddedNode node = builder.start().await(1, TimeUnit.MINUTES);
-        return job -> node.trigger(job).onFailure(Throwable::printStackTrace);
+        return job ->
+                node.trigger(job).onSuccess(decision -> decided(job, decision)).onFailure(Throwable::printStackTrace);
+    }
+
+    /** No run follows a skipped trigger, so the loop continues from here. */
+    private void decided(String job, JsonObject decision) {
+        if (decision.getString("event").equals("skipped")) {
+            if (looping) {
+                trigger(job);
+            }
+            skipped.incrementAndGet();
+        }
     }
 
     private void spawn(String job) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 
 /** Compares jobs that do nothing with db-scheduler, Quartz and a bare spawn. The contenders take turns in each round. */
 final class PeersPart implements Bench.Part {
@@ -58,21 +59,22 @@ final class PeersPart implements Bench.Part {
     }
 
     private String describe(Kind kind, Contender contender) throws Exception {
-        double[] millis = new double[LATENCY_SAMPLES];
-        for (int i = 0; i < millis.length; i++) {
-            millis[i] = contender.latency(PeerProcess.JOBS.get(i));
+        DoubleStream.Builder millis = DoubleStream.builder();
+        for (String job : PeerProcess.JOBS.subList(0, LATENCY_SAMPLES)) {
+            contender.latency(job).ifPresent(millis);
         }
-        Samples latency = Samples.of(millis);
+        Samples latency = Samples.of(millis.build().toArray());
         // Counting slows Redis down, so it has a round of its own.
         Callable<Long> requests = contender.countRequests();
         double runs = (double) contender.loop(1).runs();
-        return "latency %.1f ms (p95 %.1f); %s runs/s; per run %s ms of CPU and %.1f requests"
+        return "latency %.1f ms (p95 %.1f); %s runs/s; per run %s ms of CPU and %.1f requests; %d triggers skipped"
                 .formatted(
                         latency.median(),
                         latency.quantile(0.95),
                         samples(kind, Round::perSecond).spread("%.0f"),
                         samples(kind, Round::cpuMillisPerRun).spread("%.2f"),
-                        requests.call() / runs);
+                        requests.call() / runs,
+                        contender.skippedTriggers());
     }
 
     private void compare(Report report, Kind ours, Kind peer) {
