@@ -100,10 +100,8 @@ public record RunStats(
     }
 
     private RunStats afterSuccess(RunInfo run) {
-        // If this node failed too and has recovered, the fault was not specific to the other nodes.
-        boolean recovered = failureOn(run.node()).isPresent();
         List<NodeFailure> remaining = failures.stream()
-                .filter(failure -> !failure.node().equals(run.node()) && (failure.isolated() || !recovered))
+                .filter(failure -> !failure.node().equals(run.node()))
                 .toList();
         boolean byExec = run.kind() != RunKind.JOB;
         if (byExec

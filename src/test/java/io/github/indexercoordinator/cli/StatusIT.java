@@ -165,8 +165,7 @@ final class StatusIT extends OneRedis {
         released("web1", "succeeded", "");
         String text = done("status");
         assertTrue(
-                text.matches("(?s)price fails on web3 only: The directory /var/www/html does not exist \\[failing.*"),
-                text);
+                text.matches("(?s)price fails on web3: The directory /var/www/html does not exist \\[failing.*"), text);
         assertFalse(text.contains("deadlock"), text);
     }
 

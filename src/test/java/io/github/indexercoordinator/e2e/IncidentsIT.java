@@ -84,7 +84,7 @@ final class IncidentsIT {
     private static void directoryIsMissingOnOneNode(MonitoredFleet fleet) throws Exception {
         fleet.run("web2", "sitemap");
         fleet.run("web1", "sitemap");
-        Problem problem = fleet.awaitProblem("failing", "sitemap", "fails on web2 only");
+        Problem problem = fleet.awaitProblem("failing", "sitemap", "fails on web2: ");
         assertThat(problem.summary()).contains(fleet.file("web2").toString());
 
         Files.createDirectory(fleet.file("web2"));

@@ -4,7 +4,6 @@ import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.ExecMessages;
-import io.github.indexercoordinator.indexer.RecentFailures;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.CapturedFailure;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -30,6 +29,9 @@ import java.util.stream.Collectors;
 final class FailingRule implements HealthRule {
     private static final Duration NODE_FAILURE_SHOWN = Duration.ofHours(24);
 
+    /** A job that fails now and then on every node rarely fails this many times in a row on one of them. */
+    private static final int MIN_FAILURES_ON_NODE = 5;
+
     @Override
     public ProblemKind kind() {
         return ProblemKind.FAILING;
@@ -54,7 +56,7 @@ final class FailingRule implements HealthRule {
             List<RunStats.NodeFailure> persistent = job.runs().failures().stream()
                     .filter(failure -> persists(failure, job, fleet))
                     .toList();
-            if (!persistent.isEmpty() && !hasFailedElsewhere(persistent, job, fleet)) {
+            if (!persistent.isEmpty()) {
                 findings.report(failsOnSomeNodes(job, persistent, fleet));
             }
         }
@@ -159,27 +161,17 @@ final class FailingRule implements HealthRule {
         boolean restarted =
                 report.filter(own -> own.startedAt().isAfter(failure.at())).isPresent();
         return failure.isolated()
+                && (failure.times() >= MIN_FAILURES_ON_NODE || !failure.detail().isEmpty())
                 && !restarted
                 && failure.at().plus(NODE_FAILURE_SHOWN).isAfter(fleet.at());
-    }
-
-    /** A job whose first attempts often fail is not specific to a node, unless the node cannot start it at all. */
-    private static boolean hasFailedElsewhere(
-            List<RunStats.NodeFailure> persistent, JobStatus job, FleetSnapshot fleet) {
-        return persistent.stream().allMatch(failure -> failure.detail().isEmpty())
-                && RecentFailures.in(job.lock().ledger()).entrySet().stream()
-                        .filter(other -> persistent.stream()
-                                .noneMatch(failure -> failure.node().equals(other.getKey())))
-                        .anyMatch(other ->
-                                other.getValue().plus(NODE_FAILURE_SHOWN).isAfter(fleet.at()));
     }
 
     private Problem failsOnSomeNodes(JobStatus job, List<RunStats.NodeFailure> failures, FleetSnapshot fleet) {
         RunStats.NodeFailure failure = failures.get(0);
         String nodes =
                 failures.stream().map(RunStats.NodeFailure::node).sorted().collect(Collectors.joining(" and "));
-        String summary = job.name() + " fails on " + nodes + " only"
-                + (failure.detail().isEmpty() ? "" : ": " + failure.detail());
+        String summary =
+                job.name() + " fails on " + nodes + (failure.detail().isEmpty() ? "" : ": " + failure.detail());
         return Problem.warning(kind(), job.name(), summary, remedy(job, failure.node(), failure.runId(), fleet, ""))
                 .withSince(failure.since())
                 .withOutput(capturedError(job, failure.runId()).orElse(failure.error()))

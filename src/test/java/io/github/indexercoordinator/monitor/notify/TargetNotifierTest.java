@@ -322,7 +322,7 @@ final class TargetNotifierTest {
 
     @Test
     void riseInSeverityIsSentAtOnceButNotAtEachSwing() {
-        Problem warning = Problem.warning(ProblemKind.FAILING, "feed", "feed fails on web2 only.", "Read the log.");
+        Problem warning = Problem.warning(ProblemKind.FAILING, "feed", "feed fails on web2.", "Read the log.");
         pass(60, warning);
         pass(2, failing("feed", 1));
         assertThat(messages()).containsExactly("opened feed", "opened feed");

@@ -182,16 +182,21 @@ final class JobRulesTest {
             1-             | price failed on web1
             1- 2-          | price failed 2 times in a row, last on web2
             1+ 2- 2-       | price failed 2 times in a row, all on web2
-            2- 1+ 2- 1+    | price fails on web2 only
-            2- 1+ 2- 1+ 2+ | ''
             2- 1+          | ''
             1- 2- 2- 1+    | ''
-            3- 1+ 3- 1+    | ''
-            1- 2+ 1- 1+ 2- 1+ 2- 1+ | ''
+            1- 2+ 1- 1+ 2- 1+ 2- 1+                      | ''
+            2- 1+ 2- 1+ 2- 1+ 2- 1+                      | ''
+            2- 1+ 2- 1+ 2- 1+ 2- 1+ 2- 1+                | price fails on web2
+            2- 1+ 2- 1+ 2- 1+ 2- 1+ 2- 1+ 2+             | ''
+            3- 1+ 3- 1+ 3- 1+ 3- 1+ 3- 1+                | ''
+            1- 1+ 2- 1+ 2- 1+ 2- 1+ 2- 1+ 2- 1+          | price fails on web2
+            2- 1- 1+ 2- 1- 1+ 2- 1- 1+ 2- 1- 1+ 2- 1- 1+ | price fails on web2
+            1- 2- 1- 2- 1- 2- 1- 2- 1- 2-                | price failed 10 times in a row, last on web2
+            1- 2- 1- 2- 1- 2- 1- 2- 1- 2- 1+             | ''
             """)
     void failuresAreAttributedToTheJobOrToOneNode(String runs, String summary) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
-        int minutesAgo = 10;
+        int minutesAgo = 20;
         for (String run : runs.split(" ", -1)) {
             fleet.ran(
                     "web" + run.charAt(0),

@@ -6,7 +6,6 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.event.RunOutcome;
-import io.github.indexercoordinator.indexer.RecentFailures;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
@@ -57,7 +56,6 @@ final class SnapshotBuilder {
 
     private final Map<String, Membership.Sighting> nodes = new TreeMap<>();
     private final Map<String, SettingDigests> settings = new HashMap<>();
-    private Ledger fields = Ledger.NONE;
     private LastRun last = LastRun.NONE;
     private RunStats runs = RunStats.NONE;
     Optional<Holder> holder = Optional.empty();
@@ -101,7 +99,6 @@ final class SnapshotBuilder {
         if (outcome.equals("failed")) {
             last = last.withError(error);
         }
-        fields = RecentFailures.update(fields, last);
         runs = runs.including(last.info());
     }
 
@@ -145,7 +142,7 @@ final class SnapshotBuilder {
         IndexerSettings job = requireNonNull(configuration.indexers().get("price"));
         long settled = holder.isPresent() ? 0 : last.fence();
         Ledger ledger = ledgerChange.apply(
-                new Ledger(last, last.fence(), settled, Ledger.NONE.nextTrigger(), pause, Map.of(), fields.fields()));
+                new Ledger(last, last.fence(), settled, Ledger.NONE.nextTrigger(), pause, Map.of(), Map.of()));
         LockStatus lock = new LockStatus(
                 "price", ledger, NOW.toEpochMilli() * 1000, Map.of("redis", holder), Map.of(), unreadStores);
         JobStatus status = new JobStatus(
