@@ -258,10 +258,8 @@ final class LeasedWork implements Lease.Listener {
     /** Records the result and releases the locks, as {@link Lease#release} does. Call it after {@link #finish}. */
     Future<Boolean> release(LastRun ended, Duration took, UnaryOperator<Ledger> recordResult, LockEvent event) {
         return lease.release(
-                        ledger -> MeasuredDuration.record(
-                                RecentFailures.update(recordChildren(recordResult.apply(ledger), ended), ended),
-                                ended,
-                                took),
+                        ledger ->
+                                MeasuredDuration.record(recordChildren(recordResult.apply(ledger), ended), ended, took),
                         event)
                 .andThen(written -> released = written.succeeded());
     }

@@ -118,7 +118,6 @@ final class MixedFleetIT {
             String summary = failures == 1 ? "feed failed on web1" : "feed failed " + failures + " times in a row";
             pollSlowly(summary, () -> node.get("/api/status").encode().contains(summary));
         }
-        assertThat(storedLedgers(setup)).contains("\"recentFailures\"");
 
         Files.createFile(folder.resolve("fixed"));
         node.trigger("feed", "fixed");
