@@ -31,12 +31,22 @@ public final class DisguisedRedis implements AutoCloseable {
 
     /** Claims to be a single server, but rejects commands whose keys are in different hash slots. */
     public static DisguisedRedis sharded(Path folder) throws Exception {
+        return new DisguisedRedis(
+                clusterOfOne(folder), reply -> reply.replace("$7\r\ncluster\r\n", "$10\r\nstandalone\r\n"));
+    }
+
+    /** A cluster of one server, whose reply to {@code CLUSTER SLOTS} has this RESP value as the endpoint. */
+    public static DisguisedRedis withEndpoint(Path folder, String endpoint) throws Exception {
+        return new DisguisedRedis(clusterOfOne(folder), reply -> reply.replace("$0\r\n\r\n:", endpoint + ":"));
+    }
+
+    private static RedisProcess clusterOfOne(Path folder) throws Exception {
         String nodes = folder.resolve("nodes.conf").toString();
         RedisProcess server = new RedisProcess("--cluster-enabled", "yes", "--cluster-config-file", nodes).start();
         Stream<String> slots = IntStream.range(0, SLOTS).mapToObj(Integer::toString);
         server.ask(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
         eventually("the cluster is up", () -> server.ask("CLUSTER", "INFO").contains("cluster_state:ok"));
-        return new DisguisedRedis(server, reply -> reply.replace("$7\r\ncluster\r\n", "$10\r\nstandalone\r\n"));
+        return server;
     }
 
     /** Claims to be Redis 6.0 and, like that version, cannot trim a stream by age. */
@@ -53,6 +63,11 @@ public final class DisguisedRedis implements AutoCloseable {
             });
             var unused = socket.pipeTo(redis);
         });
+    }
+
+    /** The server's own address, which bypasses the relay. */
+    public String directUri() {
+        return server.uri();
     }
 
     public String uri() {

@@ -66,18 +66,22 @@ public record ClusterSlot(List<RedisAddress> nodes, String key) implements Redis
                 boolean ours = range.get(0).toInteger() <= slot.toInteger()
                         && slot.toInteger() <= range.get(1).toInteger();
                 if (ours) {
-                    // A node that does not know its own address leaves it out: it is the one that was asked.
-                    Response host = range.get(2).get(0);
-                    return Future.succeededFuture(
-                            host == null || host.toString().isEmpty()
-                                    ? node
-                                    : node.at(
-                                            host.toString(), range.get(2).get(1).toInteger()));
+                    return Future.succeededFuture(addressOf(range.get(2), node));
                 }
             }
         }
         return Future.failedFuture(
                 LinkFailure.notSent(node.hostAndPort() + " reports no primary for the hash slot of the lock keys"));
+    }
+
+    private static RedisAddress addressOf(Response primary, RedisAddress asked) {
+        Response host = primary.get(0);
+        int port = primary.get(1).toInteger();
+        if (host == null) { // cluster-preferred-endpoint-type is unknown-endpoint
+            return asked.atPort(port);
+        }
+        // The only server of a cluster does not know its own address, and its port may be forwarded.
+        return host.toString().isEmpty() ? asked : asked.at(host.toString(), port);
     }
 
     private static LinkFailure refusal(RedisAddress node, LinkFailure cause) {

@@ -50,6 +50,11 @@ public record RedisAddress(
         return at(old.user(), old.password(), host, port);
     }
 
+    /** A different port on the same host. A Unix socket has no port, and stays as it is. */
+    RedisAddress atPort(int port) {
+        return isUnixSocket(parse(uri)) ? this : at(ServerUri.parse(uri).host(), port);
+    }
+
     /** The same without the login that stands in the address: that is for the servers named there. */
     RedisAddress foundAt(String host, int port) {
         return at("", Secret.NONE, host, port);
