@@ -129,9 +129,8 @@ public final class TriggerRouter {
                     case NO_HANDLERS ->
                         "job \"%s\" does not accept triggers on this node now; the node is starting or stopping"
                                 .formatted(job);
-                    case TIMEOUT ->
-                        "job \"%s\" received the trigger, but has not decided within %d ms"
-                                .formatted(job, decisionTimeout.toMillis());
+                    // The event bus also reports a timeout when it closes, so the time waited is unknown.
+                    case TIMEOUT -> "job \"%s\" received the trigger, but has not decided yet".formatted(job);
                     default -> "job \"%s\" could not process the trigger: %s".formatted(job, failure.getMessage());
                 };
         return new UndecidedTriggerException(

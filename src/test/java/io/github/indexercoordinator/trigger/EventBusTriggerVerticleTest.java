@@ -101,7 +101,7 @@ class EventBusTriggerVerticleTest {
         vertx.eventBus().consumer("indexer.broken.trigger", message -> message.fail(1, "table on fire"));
 
         assertTrue(error("absent").contains("does not accept triggers on this node now"));
-        assertTrue(error("silent").contains("has not decided within 200 ms"));
+        assertTrue(error("silent").endsWith("received the trigger, but has not decided yet"));
         assertTrue(error("broken").contains("could not process the trigger: table on fire"));
     }
 
