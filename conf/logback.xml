@@ -20,6 +20,16 @@
     <appender-ref ref="console" />
   </appender>
 
+  <!-- Job output has its own queue, so that it cannot displace the node's entries. -->
+  <appender name="output" class="ch.qos.logback.classic.AsyncAppender">
+    <queueSize>8192</queueSize>
+    <neverBlock>true</neverBlock>
+    <appender-ref ref="console" />
+  </appender>
+  <logger name="indexer.output" additivity="false">
+    <appender-ref ref="output" />
+  </logger>
+
   <logger name="io.netty" level="INFO" />
   <!-- Suppresses a warning for each request beyond the HTTP pipelining limit. -->
   <logger name="io.netty.channel.AbstractChannelHandlerContext" level="ERROR" />

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 import org.slf4j.event.DefaultLoggingEvent;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
@@ -16,6 +18,9 @@ import org.slf4j.spi.LoggingEventBuilder;
  * starts with the job and ends with the other pairs. The standalone program prints the pairs as fields.
  */
 public final class LogLine extends DefaultLoggingEventBuilder {
+    /** Marks a line that a job has printed. A log that cannot keep up drops these first. */
+    public static final Marker JOB_OUTPUT = MarkerFactory.getMarker("JOB_OUTPUT");
+
     private static final String JOB = "indexer";
 
     /** A property of the process, like the logging backend itself. */

@@ -21,7 +21,8 @@ import org.slf4j.spi.LoggingEventBuilder;
 final class RunOutput implements OutputLines.Receiver, HandlerOutput {
     private static final Logger LOG = LoggerFactory.getLogger("indexer.output");
 
-    private final RunStart run;
+    private final String job;
+    private final String runId;
     private final RunOutputs outputs;
     private final Consumer<String> unmasked;
     private final Consumer<String> history;
@@ -35,11 +36,12 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
 
     /** @param unmasked receives each line as it was printed */
     RunOutput(RunStart run, RunResources resources, Consumer<String> unmasked) {
-        this.run = run;
+        job = run.indexer();
+        runId = run.id();
         this.unmasked = unmasked;
         outputs = resources.outputs();
         redactor = resources.redactor();
-        history = outputs.begin(run.id());
+        history = outputs.begin(runId);
         tail = new OutputTail(resources.outputTail());
         sharesOutput = resources.outputTail() > 0;
     }
@@ -57,19 +59,19 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
         }
         unmasked.accept(line);
         if (outputs.logged() && !inStackTrace) {
-            log(Level.INFO).log(masked);
+            log(Level.INFO).addMarker(LogLine.JOB_OUTPUT).log(masked);
         }
     }
 
     @Override
     public void failed(Throwable failure) {
         inStackTrace = true;
-        outputs.setFailure(run.id(), MaskedException.copyOf(failure, this::masked));
+        outputs.setFailure(runId, MaskedException.copyOf(failure, this::masked));
     }
 
     @Override
     public void unfinished(String line) {
-        outputs.setUnfinished(run.id(), () -> {
+        outputs.setUnfinished(runId, () -> {
             String text = PrintableText.withoutColors(line).replaceFirst("\\e[\\[0-9;:]*\\z", "");
             return masked(text.substring(0, maskableLength(text)));
         });
@@ -124,7 +126,7 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
 
     /** The line that best explains a failure; may be empty. */
     String errorLine() {
-        return sharesOutput ? ErrorLine.of(outputs.of(run.id()).orElse("")) : "";
+        return sharesOutput ? ErrorLine.of(outputs.of(runId).orElse("")) : "";
     }
 
     /** The error or the last line that the command has printed; empty if it has printed only blank lines. */
@@ -138,6 +140,6 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
 
     /** A log entry that appears with the run's output. */
     LoggingEventBuilder log(Level level) {
-        return LogLine.at(LOG, level).addKeyValue("indexer", run.indexer()).addKeyValue("run", run.id());
+        return LogLine.at(LOG, level).addKeyValue("indexer", job).addKeyValue("run", runId);
     }
 }

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.compatibility.TestStores;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.NotificationSink;
@@ -82,6 +83,8 @@ final class SecretsIT {
             answer(EmbeddedNode.start(vertx, file));
             assertFailureIsMasked("first");
             assertThat(log.messages(Level.INFO).toString()).contains(MASKED).doesNotContain("hunter");
+            assertThat(log.events())
+                    .anyMatch(line -> List.of(LogLine.JOB_OUTPUT).equals(line.getMarkerList()));
 
             for (String command : List.of("logs first", "runs", "status", "config show", "doctor")) {
                 try (CoordinatorProcess process =

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import io.github.indexercoordinator.event.LogLine;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * the user names a file of his own by {@code -Dlogback.configurationFile}.
  */
 public final class LogSetup {
-    private static final int QUEUED_LINES = 8192;
+    private static final int QUEUED_LINES = 16_384;
 
     private static final String CONNECTIONS = "io.github.indexercoordinator.store.link";
     /** Tells with a stack trace of each connection that is given up while it is being opened; who opens it hears it as well. */
@@ -113,8 +114,8 @@ public final class LogSetup {
     }
 
     /**
-     * Writes on a thread of its own, so that whoever logs never waits: a reader of our output that stands still must not
-     * hold up a heartbeat. When its queue is full lines are dropped, and how many is said once there is room again.
+     * Writes on its own thread, so that a stalled reader of the log cannot delay a heartbeat. Entries that do not fit in
+     * the queue are dropped, and their number is logged later. Job output may fill only half of the queue.
      */
     static final class NeverBlockingAppender extends AsyncAppender {
         private final AtomicLong dropped = new AtomicLong();
@@ -128,14 +129,19 @@ public final class LogSetup {
 
         @Override
         protected void append(ILoggingEvent event) {
-            if (getRemainingCapacity() == 0) {
+            int room = getRemainingCapacity() - (isJobOutput(event) ? getQueueSize() / 2 : 0);
+            if (room <= 0) {
                 dropped.incrementAndGet();
                 return;
             }
-            if (dropped.get() > 0 && getRemainingCapacity() > getQueueSize() / 2) {
+            if (dropped.get() > 0 && room > getQueueSize() / 4) {
                 super.append(notice(dropped.getAndSet(0)));
             }
             super.append(event);
+        }
+
+        private static boolean isJobOutput(ILoggingEvent event) {
+            return event.getMarkerList() != null && event.getMarkerList().contains(LogLine.JOB_OUTPUT);
         }
 
         private ILoggingEvent notice(long count) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli.log;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +10,9 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.AppenderBase;
+import io.github.indexercoordinator.event.LogLine;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,6 +59,26 @@ class NeverBlockingAppenderTest {
         logger.info("last");
         assertEquals("log lines dropped, because the output was not read fast enough: 3", output.next());
         assertEquals("last", output.next());
+    }
+
+    @Test
+    void jobOutputLeavesRoomForTheNodesOwnEntries() throws Exception {
+        logger.info("first");
+        assertThat(output.stuck.await(30, TimeUnit.SECONDS)).isTrue();
+
+        for (int line = 0; line < 10; line++) {
+            logger.atInfo().addMarker(LogLine.JOB_OUTPUT).log("output " + line);
+        }
+        logger.info("released");
+        output.free.countDown();
+
+        assertThat(List.of(output.next(), output.next(), output.next(), output.next(), output.next()))
+                .containsExactly(
+                        "first",
+                        "output 0",
+                        "output 1",
+                        "log lines dropped, because the output was not read fast enough: 8",
+                        "released");
     }
 
     private void logMany(int count) {
