@@ -48,8 +48,7 @@ public final class OutputLines {
 
     /** Delivers a text as complete lines. */
     public void print(String text) {
-        char[] characters = (text.endsWith("\n") ? text : text + "\n").toCharArray();
-        take(characters, characters.length);
+        take(text.endsWith("\n") ? text : text + "\n");
     }
 
     /** Reads to the end, or until the stream is closed, whatever the receiver of the lines throws. */
@@ -57,7 +56,7 @@ public final class OutputLines {
         char[] buffer = new char[Limits.LINE_CHARACTERS];
         try (Reader reader = new InputStreamReader(stream, StandardCharsets.UTF_8)) {
             for (int length = reader.read(buffer); length >= 0; length = reader.read(buffer)) {
-                take(buffer, length);
+                take(new String(buffer, 0, length));
                 if (!line.isEmpty()) {
                     lines.unfinished(line.toString());
                 }
@@ -70,14 +69,23 @@ public final class OutputLines {
         }
     }
 
-    private void take(char[] buffer, int length) {
-        for (int i = 0; i < length; i++) {
-            if (buffer[i] == '\n') {
-                deliver(line.length());
-            } else {
-                line.append(buffer[i]);
-                cut();
-            }
+    private void take(String text) {
+        int start = 0;
+        for (int end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
+            append(text.substring(start, end));
+            deliver(line.length());
+            start = end + 1;
+        }
+        append(text.substring(start));
+    }
+
+    /** Extends the unfinished line, and delivers pieces while it is too long. */
+    private void append(String text) {
+        for (int start = 0; start < text.length(); ) {
+            int end = Math.min(text.length(), start + Math.max(1, Limits.LINE_CHARACTERS + 1 - line.length()));
+            line.append(text.substring(start, end));
+            cut();
+            start = end;
         }
     }
 

@@ -17,27 +17,35 @@ public final class OutputTail {
     private static final String GAP = "…";
 
     private final int limit;
-    private final Deque<String> lines = new ArrayDeque<>();
+    private final Deque<Line> lines = new ArrayDeque<>();
     private int bytes;
     private long added;
+
+    /** @param bytes in UTF-8, with the newline */
+    private record Line(String text, int bytes) {
+        Line(String text) {
+            this(text, size(text));
+        }
+    }
 
     public OutputTail(int limit) {
         this.limit = limit;
     }
 
     public synchronized void add(String line) {
-        String kept = size(line) > limit ? shortened(line) : line;
+        Line whole = new Line(line);
+        Line kept = whole.bytes() > limit ? new Line(shortened(line)) : whole;
         lines.addLast(kept);
         added++;
-        bytes += size(kept);
+        bytes += kept.bytes();
         while (bytes > limit && !lines.isEmpty()) {
-            bytes -= size(lines.removeFirst());
+            bytes -= lines.removeFirst().bytes();
         }
     }
 
     /** The lines kept, each with its newline. */
     public synchronized String text() {
-        return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
+        return after(0, Duration.ZERO).text();
     }
 
     /**
@@ -55,7 +63,7 @@ public final class OutputTail {
         OutputTail error = new OutputTail(limit / 2);
         error.add(errorLine);
         OutputTail rest = new OutputTail(limit - error.bytes - size(GAP));
-        lines.forEach(rest::add);
+        lines.forEach(line -> rest.add(line.text()));
         return error.text() + GAP + "\n" + rest.text();
     }
 
@@ -68,7 +76,7 @@ public final class OutputTail {
         long from = Math.max(Math.min(seen, added), added - lines.size());
         String text = lines.stream()
                 .skip(from - (added - lines.size()))
-                .map(line -> line + "\n")
+                .map(line -> line.text() + "\n")
                 .collect(Collectors.joining());
         return new OutputPart(from, added, text, Optional.of(silence));
     }

@@ -25,10 +25,12 @@ import io.github.indexercoordinator.monitor.history.redis.RedisJournal;
 import io.github.indexercoordinator.monitor.history.redis.RelayResponder;
 import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.store.StoreConnections;
+import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -37,6 +39,9 @@ import java.util.stream.Stream;
 
 /** Connects a node's memory and disk to the history of the fleet. Thread-safe. */
 final class NodeHistory {
+    /** Read for each line of output. The host's clock costs two system calls, under a lock that heartbeats need. */
+    private static final BootClock OUTPUT_CLOCK = () -> Duration.ofNanos(System.nanoTime());
+
     private final LiveConfiguration live;
     private final StoreConnections stores;
     private final RedisConnections redis;
@@ -71,7 +76,7 @@ final class NodeHistory {
         recent = new RecentEvents(json, wallClock);
         recorder = directory.map(root -> new RunRecorder(root, settings, json, wallClock, FreeSpace.OF_FILE_SYSTEM));
         outputs =
-                new RunOutputs(host.clock(), recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE, settings);
+                new RunOutputs(OUTPUT_CLOCK, recorder.isPresent() ? recorder.get() : RunOutputs.Archive.NONE, settings);
         createdAt = wallClock.instant();
         int maxLength = configuration.history().maxLength();
         losses = new LossReporters(

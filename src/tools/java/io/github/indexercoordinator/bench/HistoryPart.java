@@ -109,6 +109,7 @@ final class HistoryPart implements Bench.Part {
         Beats beats = new Beats(HEARTBEAT_MS);
         URI events = URI.create(
                 "http://127.0.0.1:" + site.node("web1").port() + "/api/events?heartbeats=true&indexer=hundred");
+        Duration cpuBefore = cpuTime(site);
         JsonObject end;
         try (Stream<String> lines = http.send(
                         HttpRequest.newBuilder(events).build(), HttpResponse.BodyHandlers.ofLines())
@@ -123,15 +124,20 @@ final class HistoryPart implements Bench.Part {
         }
         report.row(
                 "A job prints 100 MB, with a heap of 128 MB",
-                "%s in %.1f s; %d of %d heartbeats late, by %d ms at most"
+                "%s in %.1f s, with %.1f s of the node's CPU time; %d of %d heartbeats late, by %d ms at most"
                         .formatted(
                                 end.getString("outcome"),
                                 end.getLong("durationMs") / 1000.0,
+                                cpuTime(site).minus(cpuBefore).toMillis() / 1000.0,
                                 beats.late(),
                                 beats.count(),
                                 beats.latest()),
                 "none over 1 s late",
                 end.getString("outcome").equals("succeeded") && beats.count() > 0 && beats.late() == 0);
+    }
+
+    private static Duration cpuTime(Site site) {
+        return site.node("web1").process().info().totalCpuDuration().orElseThrow();
     }
 
     /** The configuration of web2 names a different directory, so the command has to use the relay. */

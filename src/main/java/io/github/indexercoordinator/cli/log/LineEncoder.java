@@ -17,7 +17,6 @@ import java.util.Map.Entry;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 
@@ -30,9 +29,19 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
                     "yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final byte[] NOTHING = {};
+    private static final int USUAL_LENGTH = 256;
 
     private Format format = Format.LOGFMT;
     private Function<Level, String> prefix = level -> "";
+
+    /** Formatting a time is slow, and a job can print hundreds of lines in one millisecond. */
+    private volatile Timestamp lastTimestamp = Timestamp.of(0);
+
+    private record Timestamp(long millis, String text) {
+        static Timestamp of(long millis) {
+            return new Timestamp(millis, TIME.format(Instant.ofEpochMilli(millis)));
+        }
+    }
 
     /** {@code logfmt} (if not set) or {@code json}. */
     public void setFormat(String name) {
@@ -45,7 +54,9 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
 
     @Override
     public byte[] encode(ILoggingEvent event) {
-        return (prefix.apply(event.getLevel()) + format.line(fields(event)) + "\n").getBytes(StandardCharsets.UTF_8);
+        StringBuilder line = new StringBuilder(USUAL_LENGTH).append(prefix.apply(event.getLevel()));
+        format.append(line, fields(event));
+        return line.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
@@ -58,9 +69,18 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
         return NOTHING;
     }
 
-    private static List<Entry<String, @Nullable Object>> fields(ILoggingEvent event) {
+    private String timestamp(long millis) {
+        Timestamp timestamp = lastTimestamp;
+        if (timestamp.millis() != millis) {
+            timestamp = Timestamp.of(millis);
+            lastTimestamp = timestamp;
+        }
+        return timestamp.text();
+    }
+
+    private List<Entry<String, @Nullable Object>> fields(ILoggingEvent event) {
         List<Entry<String, @Nullable Object>> fields = new ArrayList<>();
-        fields.add(field("ts", TIME.format(Instant.ofEpochMilli(event.getTimeStamp()))));
+        fields.add(field("ts", timestamp(event.getTimeStamp())));
         fields.add(field("level", event.getLevel().toString().toLowerCase(Locale.ROOT)));
         fields.add(field("msg", event.getFormattedMessage()));
         for (KeyValuePair pair : Objects.requireNonNullElse(event.getKeyValuePairs(), List.<KeyValuePair>of())) {
@@ -97,32 +117,63 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
         /** {@code key=value}, the value in quotes where it needs them. */
         LOGFMT {
             @Override
-            String line(List<Entry<String, @Nullable Object>> fields) {
-                return fields.stream()
-                        .map(field -> NO_KEY.matcher(field.getKey()).replaceAll("_") + "=" + bare(field.getValue()))
-                        .collect(Collectors.joining(" "));
+            void append(StringBuilder line, List<Entry<String, @Nullable Object>> fields) {
+                String separator = "";
+                for (Entry<String, @Nullable Object> field : fields) {
+                    line.append(separator)
+                            .append(key(field.getKey()))
+                            .append('=')
+                            .append(bare(field.getValue()));
+                    separator = " ";
+                }
             }
         },
         /** One JSON object; numbers and booleans stay what they are. */
         JSON {
             @Override
-            String line(List<Entry<String, @Nullable Object>> fields) {
-                return fields.stream()
-                        .map(field -> Quotes.around(field.getKey()) + ":" + json(field.getValue()))
-                        .collect(Collectors.joining(",", "{", "}"));
+            void append(StringBuilder line, List<Entry<String, @Nullable Object>> fields) {
+                String separator = "{";
+                for (Entry<String, @Nullable Object> field : fields) {
+                    line.append(separator)
+                            .append(Quotes.around(field.getKey()))
+                            .append(':')
+                            .append(json(field.getValue()));
+                    separator = ",";
+                }
+                line.append('}');
             }
         };
 
         private static final Pattern NO_KEY = Pattern.compile("[^A-Za-z0-9_.-]");
-        private static final Pattern BARE = Pattern.compile("[!-~&&[^\"=\\\\]]+");
         private static final Pattern JSON_NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
-        /** The fields in their order, without a line break at the end. */
-        abstract String line(List<Entry<String, @Nullable Object>> fields);
+        /** Appends the fields in their order, without a line break at the end. */
+        abstract void append(StringBuilder line, List<Entry<String, @Nullable Object>> fields);
+
+        /** Most keys are lowercase words, which need no regular expression. */
+        private static String key(String name) {
+            for (int i = 0; i < name.length(); i++) {
+                char c = name.charAt(i);
+                if (c < 'a' || c > 'z') {
+                    return NO_KEY.matcher(name).replaceAll("_");
+                }
+            }
+            return name;
+        }
 
         private static String bare(@Nullable Object value) {
             String text = String.valueOf(value);
-            return BARE.matcher(text).matches() ? text : Quotes.around(text);
+            for (int i = 0; i < text.length(); i++) {
+                char c = text.charAt(i);
+                if (c == ' ' || c == '=' || !isPlainAscii(c)) {
+                    return Quotes.around(text);
+                }
+            }
+            return text.isEmpty() ? Quotes.around(text) : text;
+        }
+
+        private static boolean isPlainAscii(char c) {
+            return c >= ' ' && c <= '~' && c != '"' && c != '\\';
         }
 
         private static String json(@Nullable Object value) {
@@ -137,8 +188,13 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
             private Quotes() {}
 
             static String around(String text) {
-                StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
-                for (int i = 0; i < text.length(); i++) {
+                int plain = 0;
+                while (plain < text.length() && isPlainAscii(text.charAt(plain))) {
+                    plain++;
+                }
+                StringBuilder quoted =
+                        new StringBuilder(text.length() + 2).append('"').append(text.substring(0, plain));
+                for (int i = plain; i < text.length(); i++) {
                     append(quoted, text.charAt(i));
                 }
                 return quoted.append('"').toString();
