@@ -30,9 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -193,15 +191,9 @@ final class EarlyTakeoverIT {
         return "exec sleep 600 3<>/dev/tcp/" + server.getInetAddress().getHostAddress() + "/" + server.getLocalPort();
     }
 
-    /** Lets the node take a complete sample of the job's connection first. */
     private void killWhileConnected(NodeProcess node, ServerSocket server) throws Exception {
         Socket connection = server.accept();
         try (connection) {
-            Set<String> versions = new HashSet<>();
-            eventually("the record was updated twice", () -> {
-                versions.add(Files.readString(recordFile("unmarked", 1)));
-                return versions.size() > 2;
-            });
             kill(node);
         }
     }

@@ -3,7 +3,6 @@ package io.github.indexercoordinator.node.takeover;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.guard.RunProcessIds;
 import io.github.indexercoordinator.guard.RunSockets;
 import io.github.indexercoordinator.guard.TcpConnection;
@@ -26,8 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -54,9 +51,7 @@ final class ActiveRuns implements RunTracker {
     private final Optional<DatabaseSessions> database;
     private final Predicate<InetSocketAddress> isLockStore;
     private final BootClock clock;
-    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
-            1, new DaemonThreads("active-runs"), new ThreadPoolExecutor.DiscardPolicy());
-
+    private final ScheduledExecutorService thread;
     private final Map<String, Entry> runs = new HashMap<>();
     /** By job, a doubtful connection of any of its runs. The next run may connect just before a crash, unseen. */
     private final Map<String, String> doubtfulConnections = new HashMap<>();
@@ -88,12 +83,14 @@ final class ActiveRuns implements RunTracker {
             Path proc,
             Optional<DatabaseSessions> database,
             Predicate<InetSocketAddress> isLockStore,
-            BootClock clock) {
+            BootClock clock,
+            ScheduledExecutorService thread) {
         this.files = files;
         this.proc = proc;
         this.database = database;
         this.isLockStore = isLockStore;
         this.clock = clock;
+        this.thread = thread;
     }
 
     @Override
@@ -102,10 +99,17 @@ final class ActiveRuns implements RunTracker {
             Entry run = runs.computeIfAbsent(
                     processes.runId(), id -> new Entry(job, ownerToken, processes, obstacleAtStart(job, repeat)));
             run.processes = processes;
-            newestStart = clock.now();
-            scheduleSample();
+            if (needsSamples(run)) {
+                newestStart = clock.now();
+                scheduleSample();
+            }
             save(run);
         });
+    }
+
+    /** After a crash, the samples serve only to kill MySQL sessions and to decide on an early takeover. */
+    private boolean needsSamples(Entry run) {
+        return database.isPresent() || run.job.policy().earlyTakeover();
     }
 
     private static Optional<String> obstacleAtStart(IndexerSettings job, boolean repeat) {
@@ -142,24 +146,25 @@ final class ActiveRuns implements RunTracker {
 
     private void sample() {
         nextSample = null;
-        if (runs.isEmpty()) {
+        List<Entry> sampled = runs.values().stream().filter(this::needsSamples).toList();
+        if (sampled.isEmpty()) {
             return;
         }
         ThreadMXBean cpu = ManagementFactory.getThreadMXBean();
         long before = cpu.getCurrentThreadCpuTime();
-        boolean observed = observeAll();
+        boolean observed = observeAll(sampled);
         pausedUntil = clock.now().plusNanos((cpu.getCurrentThreadCpuTime() - before) * PAUSE_PER_CPU_TIME);
         scheduleSample();
         if (observed) {
-            runs.values().forEach(this::save);
+            sampled.forEach(this::save);
         }
     }
 
-    private boolean observeAll() {
+    private boolean observeAll(List<Entry> sampled) {
         try {
-            Map<RunProcessIds, RunSockets> sockets = RunSockets.ofEach(
-                    runs.values().stream().map(run -> run.processes).toList(), proc);
-            runs.values().forEach(run -> observe(run, requireNonNull(sockets.get(run.processes))));
+            Map<RunProcessIds, RunSockets> sockets =
+                    RunSockets.ofEach(sampled.stream().map(run -> run.processes).toList(), proc);
+            sampled.forEach(run -> observe(run, requireNonNull(sockets.get(run.processes))));
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.debug("cannot read the connections of the running commands", e);

@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +44,9 @@ public final class EarlyTakeover {
                 peer -> database.filter(mysql -> mysql.isDatabase(peer)).isPresent()
                         || stores.redis().all().stream()
                                 .anyMatch(redis -> redis.hostAndPort().endsWith(":" + peer.getPort()));
-        active = new ActiveRuns(files, PROC, database, isLockStore, clock);
+        var thread = new ScheduledThreadPoolExecutor(
+                1, new DaemonThreads("active-runs"), new ThreadPoolExecutor.DiscardPolicy());
+        active = new ActiveRuns(files, PROC, database, isLockStore, clock, thread);
         services = new OrphanedRun.Services(
                 stores.operations(),
                 database,
