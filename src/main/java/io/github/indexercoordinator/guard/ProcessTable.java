@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.guard;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +20,31 @@ public final class ProcessTable {
     private static final int SESSION = 3;
     private static final int THREADS = 17;
     private static final int START = 19;
+    private static final String MARK_PREFIX = "INDEXER_";
 
     private final Path proc;
     private final Set<Long> pids = new HashSet<>();
-    private final Map<Long, String[]> stats = new HashMap<>();
+    private final Map<Long, Stat> stats = new HashMap<>();
     private final Map<Long, List<String>> marks = new HashMap<>();
     private final Map<Long, String> arguments = new HashMap<>();
+    private final byte[] buffer = new byte[8192];
+
+    /** A process's {@code stat} file. A search needs only the session of most processes, so the rest stays unparsed. */
+    private record Stat(String text, long session) {
+        static Stat of(String text) {
+            String[] fields = split(text, SESSION + 2);
+            return new Stat(text, fields.length > SESSION ? Long.parseLong(fields[SESSION]) : 0);
+        }
+
+        String[] fields() {
+            return split(text, START + 2);
+        }
+
+        /** The fields after the name, which may itself contain spaces and parentheses. */
+        private static String[] split(String text, int limit) {
+            return text.substring(text.lastIndexOf(')') + 1).strip().split(" ", limit);
+        }
+    }
 
     public ProcessTable(Path proc) {
         this.proc = proc;
@@ -31,7 +52,7 @@ public final class ProcessTable {
 
     /** When a live process started, in ticks since boot. A later process with the same id has a different start. */
     public Optional<Long> startOf(long pid) {
-        return lives(pid) ? Optional.of(Long.parseLong(stat(pid)[START])) : Optional.empty();
+        return lives(pid) ? Optional.of(Long.parseLong(stat(pid).fields()[START])) : Optional.empty();
     }
 
     /** Identifies the boot from which {@link #startOf} counts. */
@@ -77,7 +98,7 @@ public final class ProcessTable {
     }
 
     boolean isStopped(long pid) {
-        return stat(pid)[STATE].equals("T");
+        return stat(pid).fields()[STATE].equals("T");
     }
 
     private Set<Long> pids() throws IOException {
@@ -93,35 +114,40 @@ public final class ProcessTable {
     }
 
     private List<String> marks(long pid) {
-        return marks.computeIfAbsent(
-                pid,
-                key -> Stream.of(read(pid, "environ").split("\0"))
-                        .filter(variable -> variable.startsWith("INDEXER_"))
-                        .toList());
+        return marks.computeIfAbsent(pid, key -> marksIn(read(pid, "environ")));
+    }
+
+    private static List<String> marksIn(String environment) {
+        if (!environment.contains(MARK_PREFIX)) {
+            return List.of();
+        }
+        return Stream.of(environment.split("\0"))
+                .filter(variable -> variable.startsWith(MARK_PREFIX))
+                .toList();
     }
 
     private boolean lives(long pid) {
-        String[] stat = stat(pid);
+        String[] stat = stat(pid).fields();
         // A process's main thread can be a zombie while its other threads are running.
         return stat.length > THREADS && (!"ZX".contains(stat[STATE]) || Long.parseLong(stat[THREADS]) > 1);
     }
 
     private long session(long pid) {
-        String[] stat = stat(pid);
-        return stat.length > SESSION ? Long.parseLong(stat[SESSION]) : 0;
+        return stat(pid).session();
     }
 
-    /** The fields after the name, which may itself contain spaces and parentheses. */
-    private String[] stat(long pid) {
-        return stats.computeIfAbsent(pid, key -> {
-            String text = read(pid, "stat");
-            return text.substring(text.lastIndexOf(')') + 1).strip().split(" ");
-        });
+    private Stat stat(long pid) {
+        return stats.computeIfAbsent(pid, key -> Stat.of(read(pid, "stat")));
     }
 
+    /** These files report no size, so {@link Files#readString} would need more system calls and a new buffer for each. */
     private String read(long pid, String file) {
-        try {
-            return Files.readString(proc.resolve(Long.toString(pid)).resolve(file), StandardCharsets.ISO_8859_1);
+        try (InputStream content = new FileInputStream(proc + "/" + pid + "/" + file)) {
+            StringBuilder text = new StringBuilder();
+            for (int length = content.read(buffer); length >= 0; length = content.read(buffer)) {
+                text.append(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
+            }
+            return text.toString();
         } catch (IOException e) {
             return ""; // It has exited, or belongs to another user.
         }
