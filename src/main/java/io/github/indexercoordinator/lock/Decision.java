@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a job's triggers start a run now. It is a pure function of the ledger and the locks, and the only
@@ -99,16 +100,35 @@ public final class Decision {
     private static Answer decideTriggers(
             Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
         boolean running = locks.heldByLastRun() && unfinished(ledger);
-        boolean pending = ledger.hasQueuedTrigger();
-        boolean newRequest = false;
-        long need = ledger.wantedFence();
-        List<Long> wants = new ArrayList<>();
+        long clock = locks.clockMicros();
+        Demand demand = demand(ledger, triggers, running, locks, terms);
+        long need = demand.neededFence();
+        Ledger marked = running ? SkippedIds.mark(ledger, demand.ids(), clock) : ledger;
+        Ledger informed = TriggerIds.add(acceptFollowUps(marked, triggers), demand.ids(), clock);
+        Kind kind = kind(informed, need, running, locks, token);
+        Ledger next =
+                switch (kind) {
+                    case SETTLED -> ledger;
+                    case PAUSED -> demand.hasNewRequest() ? DroppedTrigger.record(ledger, clock) : ledger;
+                    case COVERED, WAITS -> informed.requested(need, demand.requestToQueue());
+                    case GIVEN_UP -> ledger.givenUp(clock / 1000);
+                    case GRANTED ->
+                        Interruptions.count(
+                                ledger,
+                                informed.started(run(informed, demand.requestToRun(), need, clock, terms, token)));
+                };
+        boolean mustBeStored = kind == Kind.PAUSED ? !next.equals(ledger) : kind != Kind.SETTLED;
+        List<Kind> perTrigger = demand.wants().stream()
+                .map(want -> of(want.fence(), kind, ledger, running))
+                .toList();
+        return new Answer(kind, next, mustBeStored, perTrigger);
+    }
+
+    /** Finds the fencing token that each trigger wants. A duplicate wants the same as the first trigger with its id. */
+    private static Demand demand(
+            Ledger ledger, List<TriggerRequest> triggers, boolean running, LockObservation locks, Terms terms) {
+        List<Want> wants = new ArrayList<>();
         Map<String, Long> ids = new LinkedHashMap<>();
-        Ledger.Request newest = ledger.nextTrigger();
-        Optional<Ledger.Request> unsettled = Optional.empty();
-        // The trigger of a run in progress stays in nextTrigger, and counts only if that run must be repeated.
-        Optional<Ledger.Request> whole = Optional.of(ledger.nextTrigger())
-                .filter(stored -> (pending || (unfinished(ledger) && !running)) && PartialRuns.isWhole(ledger, stored));
         for (TriggerRequest trigger : triggers) {
             long want = isTakenByExec(ledger, trigger) ? 0 : want(ledger, trigger, running, locks, terms);
             // A retry keeps the id of the failed run's trigger, and is not a duplicate of it.
@@ -119,39 +139,69 @@ public final class Decision {
                 want = earlierWant(ledger, ids, key, locks.clockMicros(), terms).orElse(want);
                 ids.put(key, want);
             }
-            newest = want > need && !pending ? trigger.request(locks.clockMicros()) : newest;
-            unsettled = want > ledger.settledFence() ? Optional.of(trigger.request(locks.clockMicros())) : unsettled;
-            if (want > (running ? ledger.fence() : ledger.settledFence())
-                    && PartialRuns.isWhole(ledger, trigger.request(locks.clockMicros()))) {
-                whole = Optional.of(trigger.request(locks.clockMicros()));
-            }
-            newRequest |= want > ledger.wantedFence() && trigger.followUp().isEmpty(); // A follow-up is sent again.
-            need = Math.max(need, want);
-            wants.add(want);
+            wants.add(new Want(
+                    want,
+                    trigger.request(locks.clockMicros()),
+                    trigger.followUp().isPresent()));
         }
-        newest = PartialRuns.orWhole(ledger, newest, whole);
-        if (unsettled.isPresent()) {
-            unsettled = Optional.of(PartialRuns.orWhole(ledger, unsettled.get(), whole));
+        return new Demand(ledger, running, wants, ids);
+    }
+
+    /** A trigger, with the lowest fencing token that settles it. */
+    private record Want(long fence, Ledger.Request request, boolean isFollowUp) {}
+
+    /**
+     * What the new triggers and the ledger's pending run ask for together.
+     *
+     * @param wants one for each trigger, in order of arrival
+     * @param ids the wanted fencing tokens by the keys of the trigger ids, in the same order
+     */
+    private record Demand(Ledger ledger, boolean running, List<Want> wants, Map<String, Long> ids) {
+        /** The lowest fencing token that settles all of them. */
+        long neededFence() {
+            return wants.stream().mapToLong(Want::fence).reduce(ledger.wantedFence(), Math::max);
         }
-        Ledger marked = running ? SkippedIds.mark(ledger, ids, locks.clockMicros()) : ledger;
-        Ledger informed = TriggerIds.add(acceptFollowUps(marked, triggers), ids, locks.clockMicros());
-        Kind kind = kind(informed, need, running, locks, token);
-        Ledger next =
-                switch (kind) {
-                    case SETTLED -> ledger;
-                    case PAUSED -> newRequest ? DroppedTrigger.record(ledger, locks.clockMicros()) : ledger;
-                    case COVERED, WAITS -> informed.requested(need, newest);
-                    case GIVEN_UP -> ledger.givenUp(locks.clockMicros() / 1000);
-                    case GRANTED ->
-                        Interruptions.count(
-                                ledger,
-                                informed.started(run(informed, unsettled, need, locks.clockMicros(), terms, token)));
-                };
-        return new Answer(
-                kind,
-                next,
-                kind == Kind.PAUSED ? !next.equals(ledger) : kind != Kind.SETTLED,
-                wants.stream().map(want -> of(want, kind, ledger, running)).toList());
+
+        /** Whether a pause would drop a trigger. A follow-up does not count, because it is sent again. */
+        boolean hasNewRequest() {
+            return wantsAbove(ledger.wantedFence()).anyMatch(want -> !want.isFollowUp());
+        }
+
+        /** A queued trigger keeps its place. Otherwise, it goes to the first trigger that wants the needed token. */
+        Ledger.Request requestToQueue() {
+            long need = neededFence();
+            Ledger.Request first = wantsAbove(ledger.wantedFence())
+                    .filter(want -> want.fence() == need)
+                    .map(Want::request)
+                    .findFirst()
+                    .orElse(ledger.nextTrigger());
+            return orWhole(ledger.hasQueuedTrigger() ? ledger.nextTrigger() : first);
+        }
+
+        /** The newest trigger that is not settled; empty if only a pending run starts. */
+        Optional<Ledger.Request> requestToRun() {
+            return wantsAbove(ledger.settledFence())
+                    .map(Want::request)
+                    .reduce((older, newer) -> newer)
+                    .map(this::orWhole);
+        }
+
+        /** Replaces a partial request with the newest one for the whole work that still needs a run. */
+        private Ledger.Request orWhole(Ledger.Request request) {
+            // The trigger of a run in progress stays in nextTrigger, and counts only if that run must be repeated.
+            boolean storedCounts = ledger.hasQueuedTrigger() || (unfinished(ledger) && !running);
+            Stream<Ledger.Request> stored = storedCounts ? Stream.of(ledger.nextTrigger()) : Stream.empty();
+            Stream<Ledger.Request> arrived =
+                    wantsAbove(running ? ledger.fence() : ledger.settledFence()).map(Want::request);
+            Optional<Ledger.Request> whole = Stream.concat(stored, arrived)
+                    .filter(candidate -> PartialRuns.isWhole(ledger, candidate))
+                    .reduce((older, newer) -> newer);
+            return PartialRuns.orWhole(ledger, request, whole);
+        }
+
+        private Stream<Want> wantsAbove(long fence) {
+            return wants.stream().filter(want -> want.fence() > fence);
+        }
     }
 
     /**
