@@ -154,9 +154,7 @@ final class GuardedRun implements GuardedProcess {
 
     @Override
     public Future<Set<TcpConnection>> connections() {
-        Promise<Set<TcpConnection>> found = Promise.promise();
-        threads.execute(() -> found.complete(processes.connections()));
-        return found.future();
+        return Future.fromCompletionStage(CompletableFuture.supplyAsync(processes::connections, threads));
     }
 
     RunProcessIds processIds() {

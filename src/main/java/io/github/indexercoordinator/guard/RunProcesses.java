@@ -3,6 +3,7 @@ package io.github.indexercoordinator.guard;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,14 +105,13 @@ final class RunProcesses {
         }
     }
 
-    /** What they are connected with; nothing if that cannot be seen. */
+    /** Their TCP connections. Throws {@link UncheckedIOException} if the processes cannot be listed. */
     synchronized Set<TcpConnection> connections() {
         try {
             // Sessions found on the way are not kept: in a long run their numbers may come to belong to strangers.
             return new TcpTable(proc).of(alive(new HashSet<>(sessions)));
         } catch (IOException e) {
-            log.debug("cannot list the processes of a run: {}", e.getMessage());
-            return Set.of();
+            throw new UncheckedIOException("cannot list the processes of a run", e);
         }
     }
 

@@ -40,10 +40,10 @@ import org.slf4j.spi.LoggingEventBuilder;
 final class LeasedWork implements Lease.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedWork.class);
 
-    /** How long recording a process's database connections may delay a signal. */
+    /** How long recording a process's database connections may delay a signal. After that, the locks must expire. */
     private static final Duration SCAN_PATIENCE = Duration.ofSeconds(2);
-    /** A stop is more urgent, because the lease may be lost. */
-    private static final Duration SCAN_PATIENCE_BEFORE_STOP = Duration.ofMillis(500);
+    /** Without the lease, a stop is more urgent. */
+    private static final Duration SCAN_PATIENCE_WITHOUT_LEASE = Duration.ofMillis(500);
 
     private static final Duration ROLLBACK_PATIENCE = Duration.ofSeconds(10);
     private static final Duration ROLLBACK_POLL_INTERVAL = Duration.ofMillis(200);
@@ -57,6 +57,7 @@ final class LeasedWork implements Lease.Listener {
     private final RunConnections connections;
     private @Nullable GuardedProcess process;
     private @Nullable StatementWait statementWait;
+    private Duration scanPatienceBeforeStop = SCAN_PATIENCE;
     private boolean mayBeRunning;
     private boolean released;
     private boolean stopping;
@@ -194,7 +195,7 @@ final class LeasedWork implements Lease.Listener {
     void stop() {
         if (!stopping) {
             stopping = true;
-            interrupt(SCAN_PATIENCE_BEFORE_STOP, GuardedProcess::stop);
+            interrupt(scanPatienceBeforeStop, GuardedProcess::stop);
         }
     }
 
@@ -349,6 +350,9 @@ final class LeasedWork implements Lease.Listener {
     }
 
     private void stopAfter(Lease.Loss how) {
+        if (how != Lease.Loss.REVOKED) {
+            scanPatienceBeforeStop = SCAN_PATIENCE_WITHOUT_LEASE;
+        }
         try {
             if (!lossReported) {
                 lossReported = true;

@@ -36,6 +36,7 @@ public final class RunConnections {
     private volatile Set<TcpConnection> lastExamined = Set.of();
 
     private volatile boolean cutOff;
+    private volatile boolean incomplete;
 
     RunConnections(Optional<DatabaseSessions> database, Timers timers) {
         this.database = database;
@@ -85,20 +86,26 @@ public final class RunConnections {
         if (database.isEmpty()) {
             return Future.succeededFuture();
         }
-        Promise<Void> done = Promise.promise();
-        timers.after(timeout, done::tryComplete);
+        Promise<Boolean> scanned = Promise.promise();
+        timers.after(timeout, () -> scanned.tryComplete(false));
         try {
             scan(command, database.get()).onComplete(open -> {
                 if (open.succeeded() && !open.result().isEmpty()) {
                     unidentified.addAll(open.result());
                     markCutOff();
                 }
-                done.tryComplete();
+                scanned.tryComplete(open.succeeded());
             });
         } catch (RuntimeException | Error noThread) {
-            done.tryComplete(); // stopping the command matters more
+            scanned.tryComplete(false); // stopping the command matters more
         }
-        return done.future();
+        return scanned.future()
+                .andThen(inTime -> {
+                    if (!inTime.result()) {
+                        incomplete = true;
+                    }
+                })
+                .mapEmpty();
     }
 
     /**
@@ -118,7 +125,7 @@ public final class RunConnections {
                 return Future.failedFuture(DatabaseSessions.UNIDENTIFIABLE);
             }
             remember(found.get());
-            return server.kill(sessions()).map(remaining -> remaining.sessions().isEmpty());
+            return server.kill(sessions()).map(remaining -> remaining.sessions().isEmpty() && !incomplete);
         });
     }
 
@@ -132,9 +139,14 @@ public final class RunConnections {
         return cutOff;
     }
 
-    /** Whether the command was never seen connected to the database. */
+    /** Whether a process was interrupted without a finished scan, so that it may have left unknown sessions. */
+    boolean areIncomplete() {
+        return incomplete;
+    }
+
+    /** Whether the command was never seen connected to the database, and no scan before an interrupt is missing. */
     boolean isEmpty() {
-        return unidentified.isEmpty() && sessions.isEmpty();
+        return unidentified.isEmpty() && sessions.isEmpty() && !incomplete;
     }
 
     /** The sessions that were identified while their connections were open. */

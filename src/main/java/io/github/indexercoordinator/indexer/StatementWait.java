@@ -38,6 +38,7 @@ final class StatementWait {
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final String EXITING = "its holder is exiting before its statements have ended";
+    private static final String UNSCANNED = "its connections could not be read before it was stopped";
     private static final String REFUSED = "the MySQL user lacks the privileges to kill its statements";
 
     private final WorkHost host;
@@ -185,7 +186,9 @@ final class StatementWait {
     private void pollAgainOrEnd(boolean freed) {
         attempted = true;
         boolean expired = host.clock().now().compareTo(lease.validUntil()) >= 0;
-        if (sessionsAreGone()) {
+        if (sessionsAreGone() && connections.areIncomplete()) {
+            leaveStatements(UNSCANNED);
+        } else if (sessionsAreGone()) {
             end();
         } else if (isFutile()) {
             leaveStatements(whyUnidentifiable.orElse(REFUSED));

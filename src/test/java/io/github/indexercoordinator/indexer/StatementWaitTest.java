@@ -3,6 +3,7 @@ package io.github.indexercoordinator.indexer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.lock.LockOperations.Revocation;
 import io.github.indexercoordinator.lock.LockOperations.Revoke;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
@@ -10,8 +11,10 @@ import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.testing.FakeSessions;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -182,6 +185,51 @@ final class StatementWaitTest {
 
         assertThat(database.killed).hasSize(1);
         assertTimedOutOnceWithTheLockLeftToExpire();
+    }
+
+    @Test
+    void failedScanLeavesTheLockToExpire() throws Exception {
+        startRun();
+        fleet.command(0).scansAs(Future.failedFuture("too many open files"));
+
+        fleet.advanceSeconds(3);
+
+        assertTimedOutOnceWithTheLockLeftToExpire();
+    }
+
+    @Test
+    void scanThatEndsAfterTheSignalProvesNothing() throws Exception {
+        startRun();
+        Promise<Set<TcpConnection>> scan = Promise.promise();
+        fleet.command(0).scansAs(scan.future());
+
+        fleet.advanceSeconds(5);
+        scan.complete(Set.of());
+
+        assertTimedOutOnceWithTheLockLeftToExpire();
+    }
+
+    @Test
+    void slowScanWithoutConnectionsReleasesTheLock() throws Exception {
+        startRun();
+        Promise<Set<TcpConnection>> scan = Promise.promise();
+        fleet.command(0).scansAs(scan.future());
+
+        fleet.advanceSeconds(4);
+        scan.complete(Set.of());
+
+        assertThat(fleet.store().owner("work")).isEmpty();
+    }
+
+    @Test
+    void knownSessionsAreKilledAfterAFailedScan() throws Exception {
+        startRun();
+        fleet.advanceSeconds(2);
+        fleet.command(0).scansAs(Future.failedFuture("too many open files"));
+
+        fleet.advanceSeconds(1);
+
+        assertThat(database.killed).hasSize(1);
     }
 
     private void assertTimedOutOnceWithTheLockLeftToExpire() {

@@ -94,7 +94,7 @@ public final class ScriptedLauncher implements CommandLauncher {
         private final Promise<Ending> end = Promise.promise();
         private final Promise<Void> stopped = Promise.promise();
 
-        private volatile Set<TcpConnection> connections = Set.of();
+        private volatile Future<Set<TcpConnection>> connections = Future.succeededFuture(Set.of());
 
         private Command(GuardedCommand command, Consumer<String> output) {
             this.command = command;
@@ -119,13 +119,18 @@ public final class ScriptedLauncher implements CommandLauncher {
         /** Opens a connection to this port on the local host. */
         public void connect(int port) {
             InetAddress host = InetAddress.getLoopbackAddress();
-            connections =
-                    Set.of(new TcpConnection(new InetSocketAddress(host, 50_000), new InetSocketAddress(host, port)));
+            connections = Future.succeededFuture(
+                    Set.of(new TcpConnection(new InetSocketAddress(host, 50_000), new InetSocketAddress(host, port))));
+        }
+
+        /** Sets the result of all further scans for its connections. */
+        public void scansAs(Future<Set<TcpConnection>> result) {
+            connections = result;
         }
 
         @Override
         public Future<Set<TcpConnection>> connections() {
-            return Future.succeededFuture(connections);
+            return connections;
         }
 
         /** Writes a line. */
