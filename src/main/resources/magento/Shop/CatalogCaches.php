@@ -40,9 +40,12 @@ final class CatalogCaches
     {
         // Asking the object manager for a class would create it, even if its module is disabled.
         $existing = (fn (): array => $this->_sharedInstances)->call($objects);
-        foreach (self::CACHES as $class => $properties) {
+        foreach (self::CACHES as $class => $names) {
             foreach (array_filter($existing, fn (mixed $object): bool => $object instanceof $class) as $cache) {
-                self::reset($cache, $class, $properties);
+                foreach (array_filter($names, fn (string $name): bool => property_exists($class, $name)) as $name) {
+                    $property = new ReflectionProperty($class, $name);
+                    $property->setValue($cache, $property->getDefaultValue() ?? []);
+                }
             }
         }
     }
@@ -61,16 +64,5 @@ final class CatalogCaches
             }
         }
         return $unclearable;
-    }
-
-    /** @param list<string> $properties */
-    private static function reset(object $cache, string $class, array $properties): void
-    {
-        foreach ($properties as $name) {
-            if (property_exists($class, $name)) {
-                $property = new ReflectionProperty($class, $name);
-                $property->setValue($cache, $property->getDefaultValue() ?? []);
-            }
-        }
     }
 }

@@ -27,6 +27,7 @@ final class RunState
     public array $failed = [];
 
     public int $size = SliceSize::FIRST;
+    public bool $hasDoubled = false;
     /** @var array{int, float} the entities and the seconds of the last slice */
     public array $lastSlice = [0, 0.0];
     /** @var array{float, float} the last two samples of a pass's fixed seconds, as derived and as measured */

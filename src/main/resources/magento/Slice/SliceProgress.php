@@ -18,14 +18,19 @@ final class SliceProgress
     {
     }
 
-    /** @param array<string, int> $indexed by view, the entities in a slice of the usual size */
+    /** @param array<string, int> $indexed by view, the entities in a large slice */
     public function advance(array $indexed, float $seconds): void
     {
         foreach (array_filter($indexed) as $view => $count) {
             $this->state->pace[$view] = round($seconds / $count, 5);
-            if (isset($this->state->counts[$view])) {
-                $this->state->counts[$view] -= $count;
-            }
+            $this->add($view, -$count);
+        }
+    }
+
+    public function add(string $view, int $entities): void
+    {
+        if (isset($this->state->counts[$view])) {
+            $this->state->counts[$view] += $entities;
         }
     }
 

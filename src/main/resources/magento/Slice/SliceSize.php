@@ -8,6 +8,8 @@ namespace IndexerCoordinator\Cron\Slice;
 final class SliceSize
 {
     public const FIRST = 500;
+    /** Up to this many new changes get a small slice of their own. */
+    public const SMALL = 100;
     private const MIN = 20;
     private const MAX = 20000;
     private const MAX_GROWTH = 4;
@@ -15,12 +17,21 @@ final class SliceSize
     /** A new size aims at this much work for each second of fixed cost, which is safely under a third of the pass. */
     private const WORK_PER_COST = 2.5;
 
-    /** Magento's own fixed cost shows only in a slice that is much smaller than the one before. */
+    /** The size of a large slice. If no small slices show Magento's own fixed cost, one of twice the size does. */
+    public static function next(RunState $state): int
+    {
+        $doubles = !$state->hasDoubled && !$state->derivedCosts[0] && $state->slices >= 2
+            && $state->size === self::FIRST && $state->lastSlice[0] > self::SMALL;
+        $state->hasDoubled = $state->hasDoubled || $doubles;
+        return $doubles ? 2 * $state->size : $state->size;
+    }
+
+    /** Derives the fixed cost from two consecutive slices of different sizes. A small slice counts only once. */
     public static function observe(RunState $state, int $entities, float $seconds): void
     {
         [$before, $secondsBefore] = $state->lastSlice;
-        if ($before > 1.5 * $entities) {
-            $cost = $seconds - $entities * max(0, $secondsBefore - $seconds) / ($before - $entities);
+        if ($before > 1.5 * $entities || ($before > self::SMALL && $entities > 1.5 * $before)) {
+            $cost = $seconds - $entities * max(0, ($secondsBefore - $seconds) / ($before - $entities));
             $state->derivedCosts = [$state->derivedCosts[1], $cost];
         }
         $state->lastSlice = [$entities, $seconds];

@@ -20,8 +20,8 @@ use IndexerCoordinator\Cron\Shop\Shop;
  */
 final class Slices
 {
-    /** Up to this many new changes get a small slice of their own. */
-    private const SMALL = 100;
+    /** Limits the memory for the new changes of a view. The next count includes the others. */
+    private const MAX_NEW = 100000;
     /** A run that is younger than this many seconds also takes on a backlog that arrived after its start. */
     private const MIN_RUN = 60;
     /** A slice takes at most this many children for each product of its size. */
@@ -30,7 +30,8 @@ final class Slices
     public readonly SliceProgress $progress;
     private Products $products;
     private float $startedAt;
-    private bool $isSmall = false;
+    /** The products in the slice, or 0 if it is small. */
+    private int $size = 0;
     /** @var array<string, list<int>>|null by view, the entities of the current slice; null until it is chosen */
     private ?array $chosen = null;
     /** @var array<string, list<int>> by view, what it has indexed whole before the slice was chosen */
@@ -109,9 +110,9 @@ final class Slices
         [$entities, $seconds] = [max([0, ...$this->indexed]), $startup + microtime(true) - $this->startedAt];
         if ($this->chosen !== null && $entities > 0 && $this->state->only === null) {
             SliceSize::observe($this->state, $entities, $seconds);
-            if (!$this->isSmall) {
+            $this->progress->advance($this->size > 0 ? $this->indexed : [], $seconds);
+            if ($this->size === $this->state->size) {
                 SliceSize::adapt($this->state, $seconds, $startup + ChangelogTable::$scanSeconds);
-                $this->progress->advance($this->indexed, $seconds);
             }
         }
         if ($continues || $this->state->slices > 0) {
@@ -170,15 +171,16 @@ final class Slices
     {
         $takesPart = fn (ViewQueue $queue): bool => $this->isSliced($queue) && $queue->log->exists();
         $queues = array_filter($this->queues, $takesPart);
-        [$size, $own, $products] = [$this->state->size, [], []];
+        $own = $products = [];
         foreach (array_intersect_key($queues, $this->state->heads) as $id => $queue) {
-            $own[$id] = $queue->log->newest(max($queue->reloadVersion(), $this->state->heads[$id]), self::SMALL + 1);
+            $own[$id] = $queue->log->newest(max($queue->reloadVersion(), $this->state->heads[$id]), self::MAX_NEW);
         }
         $new = max([0, ...array_map('count', [...array_values($own), ...array_values($this->earlier)])]);
-        $this->isSmall = $own && $new > 0 && $new <= self::SMALL;
+        $size = $this->size = $own && $new > 0 && $new <= SliceSize::SMALL ? 0 : SliceSize::next($this->state);
         $this->state->heads = [];
         foreach ($queues as $id => $queue) {
-            if (!$this->isSmall) {
+            if ($size > 0) {
+                $this->progress->add($id, count($own[$id] ?? []));
                 $this->state->heads[$id] = $queue->log->head();
                 $version = $queue->reloadVersion();
                 $newest = $queue->log->newest($version, intdiv($size, 2));
@@ -189,7 +191,7 @@ final class Slices
         }
         // Indexing a product causes changes of its parents and children in the later views.
         $products = $this->products->withParents(Ids::distinct($products));
-        $children = array_slice($this->products->children($products), 0, self::CHILDREN * $size);
+        $children = array_slice($this->products->children($products), 0, self::CHILDREN * $this->state->size);
         $products = Ids::distinct([...$products, ...$children]);
         foreach ($own as $id => $entities) {
             $own[$id] = Ids::distinct([...$entities, ...$this->products->entitiesIn($id, $products)]);

@@ -5,21 +5,20 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\View;
 
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
-use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 /** Acknowledges the changelog rows that successful rebuilds have covered, and lets their dependents catch up. */
 final class CompletedRebuilds
 {
-    /** @param array<string, ViewQueue> $queues */
-    public function __construct(private Shop $shop, private array $queues, private ViewDependencies $dependencies)
+    public function __construct(private Shop $shop, private Views $views, private ViewDependencies $dependencies)
     {
     }
 
     public function acknowledge(): void
     {
         $checkpoints = $completed = [];
-        foreach ($this->queues as $id => $queue) {
+        foreach ($this->views->queues as $id => $queue) {
             $checkpoints[$id] = RebuildCheckpoint::find($this->shop->database, $id);
             $completed[$id] = $checkpoints[$id]?->completedAt($queue->record->stamp);
         }
@@ -27,7 +26,7 @@ final class CompletedRebuilds
         $completed = array_filter($completed);
         asort($completed);
         foreach ($completed as $id => $time) {
-            $queue = $this->queues[$id];
+            $queue = $this->views->queues[$id];
             if ($queue->log->exists()) {
                 $version = $queue->reloadVersion();
                 $current = $this->rebuiltAfter($time, $completed);

@@ -39,7 +39,7 @@ final class ViewUpdater
         }
         $checkpoint = RebuildCheckpoint::find($this->shop->database, $queue->id);
         if ($checkpoint !== null) {
-            (new CompletedRebuilds($this->shop, $this->views->queues, $this->dependencies))->acknowledge();
+            (new CompletedRebuilds($this->shop, $this->views, $this->dependencies))->acknowledge();
         }
         $head = $queue->log->head();
         // If the changelog was recreated, the remembered version would name a different row.

@@ -164,6 +164,12 @@ final class LeasedWork implements Lease.Listener {
         }
     }
 
+    /** Declares that a process may have been killed, although its exit code does not show that. */
+    void markCutOff() {
+        mayHaveLeftStatements = true;
+        connections.markCutOff();
+    }
+
     /** Records the database connections of the running process, if there is one. */
     void recordConnections() {
         if (process != null) {

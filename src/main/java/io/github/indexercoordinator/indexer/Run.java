@@ -65,6 +65,9 @@ final class Run implements Lease.Listener {
     /** The default is for a handler job, which ignores {@code successCodes}. A command job replaces it. */
     private volatile RunPlan plan = RunPlan.of(List.of(), List.of(0));
 
+    /** Whether the command has announced its database session, and has not reported to its plan since. */
+    private volatile boolean awaitsReport;
+
     /** A guard failure counts toward the attempt limit like a node crash, because a rerun would probably fail too. */
     private boolean guardFailed;
 
@@ -280,8 +283,11 @@ final class Run implements Lease.Listener {
     /** Called on the reader's thread. */
     private void onOutput(String line, Executor context) {
         plan.onOutput(line);
-        if (line.contains(RunPlan.CONNECTED)) {
-            context.execute(work::recordConnections);
+        if (line.contains(RunPlan.CONTROL_PREFIX)) {
+            awaitsReport = line.contains(RunPlan.CONNECTED);
+            if (awaitsReport) {
+                context.execute(work::recordConnections);
+            }
         }
     }
 
@@ -310,6 +316,9 @@ final class Run implements Lease.Listener {
         commandRan = true;
         worked = age();
         result = Optional.of(RunResult.of(ending.exitCode()));
+        if (awaitsReport && ending.exitCode() <= RunResult.SIGNALS) {
+            work.markCutOff(); // A wrapper has hidden how the process ended.
+        }
         if (ending.killedChildren()) {
             output.log(Level.WARN).log(ending.killedChildrenWarning());
         }

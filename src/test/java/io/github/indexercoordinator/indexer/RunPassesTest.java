@@ -152,11 +152,12 @@ final class RunPassesTest {
                 .contains("did not report");
     }
 
-    @Test
-    void reportIsFoundBehindOtherOutputAndAWrappersExitCode() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void reportIsFoundBehindOtherOutputAndAWrappersExitCode(int exitCode) throws Exception {
         startRun("repeat").print("an extension's text" + SLICE + "\r");
 
-        fleet.command(0).exit(0);
+        fleet.command(0).exit(exitCode);
 
         assertThat(fleet.runs()).hasSize(2);
     }
@@ -185,7 +186,7 @@ final class RunPassesTest {
                 return rolledBack ? Future.succeededFuture(Remaining.NONE) : super.kill(own);
             }
         };
-        killFirstPass(database);
+        killFirstPass(database, 137);
         fleet.advanceSeconds(2);
         assertThat(database.killed).hasSize(1);
         assertThat(fleet.runs()).hasSize(1);
@@ -202,7 +203,7 @@ final class RunPassesTest {
     void runFailsIfTheStatementsOfAKilledPassMayStillRun(boolean behindProxy) throws Exception {
         FakeSessions database = new FakeSessions();
         database.behindProxy = behindProxy;
-        killFirstPass(database);
+        killFirstPass(database, 137);
 
         fleet.advanceSeconds(15);
         assertThat(fleet.store().owner("views")).startsWith("web1");
@@ -212,12 +213,22 @@ final class RunPassesTest {
         assertThat(fleet.published("released", "outcome")).containsExactly("failed");
     }
 
+    @Test
+    void statementsAreKilledEvenIfAWrapperHidesTheSignal() throws Exception {
+        FakeSessions database = new FakeSessions();
+
+        killFirstPass(database, 0);
+
+        assertThat(database.killed).hasSize(1);
+        assertThat(fleet.store().owner("views")).startsWith("web1");
+    }
+
     /** The pass dies before the first heartbeat. */
-    private void killFirstPass(FakeSessions database) throws Exception {
+    private void killFirstPass(FakeSessions database, int exitCode) throws Exception {
         fleet.useDatabase(database);
         Command pass = startRun("repeat");
         pass.connect(3306);
         pass.print("an extension's text" + RunPlan.CONNECTED);
-        pass.exit(137);
+        pass.exit(exitCode);
     }
 }

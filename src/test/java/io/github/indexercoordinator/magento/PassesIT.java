@@ -212,7 +212,7 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
-    void backlogIsCountedOnceAMinuteAndTheEstimateEndsNoRun() throws Exception {
+    void backlogIsCountedOnceAMinuteAndEstimatedInBetween() throws Exception {
         changeFirst(GRID, 1600);
         shop.set("traced-statement", "COUNT(DISTINCT");
         sql("""
@@ -221,7 +221,7 @@ final class PassesIT extends PhpScriptFixture {
 
         String output = run(0, PhpScript.UPDATE_VIEWS, "--views-only", "customer_grid=100000");
 
-        assertThat(output).containsSubsequence("remaining: grid_view 1100", "remaining: grid_view 600");
+        assertThat(output).containsSubsequence("remaining: grid_view 1100", "remaining: grid_view 3600");
         assertThat(shop.trace()).containsOnlyOnce("statement");
         assertThat(indexed(GRID)).hasSizeGreaterThanOrEqualTo(4600 - 500);
     }

@@ -17,9 +17,13 @@ final class SliceSizeIT {
             $state = new RunState([]);
             foreach (range(1, 30) as $slice) {
                 $measured = $slice === 1 ? $first : $later;
-                $seconds = $measured + $hidden + $perProduct * $state->size;
-                SliceSize::observe($state, $state->size, $seconds);
-                SliceSize::adapt($state, $seconds, $measured);
+                $size = SliceSize::next($state);
+                $seconds = $measured + $hidden + $perProduct * $size;
+                SliceSize::observe($state, $size, $seconds);
+                if ($size === $state->size) {
+                    SliceSize::adapt($state, $seconds, $measured);
+                }
+                $state->slices++;
                 if ($slice === 5) {
                     SliceSize::observe($state, 1, $later + $hidden + 10); // A small slice waits for a lock.
                 }
@@ -36,7 +40,8 @@ final class SliceSizeIT {
             slow shop                    | 1  | 1  | 0  | 0.2   | 100  | 145
             huge changelog               | 6  | 6  | 0  | 0.007 | 1715 | 2200
             growing outranks shrinking   | 20 | 20 | 0  | 0.03  | 1334 | 1700
-            fixed cost inside an indexer | 1  | 1  | 40 | 0.01  | 8200 | 10300
+            fixed cost inside an indexer | 1  | 1  | 5  | 0.007 | 1715 | 2200
+            the same, above 30 s         | 1  | 1  | 40 | 0.01  | 8200 | 10300
             """)
     void sizeChangesOnlyForSlowSlicesAndHighFixedCosts(
             String name, String first, String later, String hidden, String perProduct, int least, int most)

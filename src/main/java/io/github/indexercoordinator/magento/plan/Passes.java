@@ -22,6 +22,7 @@ public final class Passes {
     private static final int MAX_WITHOUT_PROGRESS = 20;
 
     private static final int UNFINISHED = 75;
+    private static final int FATAL_ERROR = 255;
     /** May follow output of an extension that has not ended its line. */
     private static final Pattern REPORT = Pattern.compile(Pattern.quote(RunPlan.CONTROL_PREFIX)
             + "(?:connected|last ([01])|next ([01]) (\\d) ([A-Za-z0-9+/=]+))]\\s*$");
@@ -75,8 +76,8 @@ public final class Passes {
 
     /** The next pass or the run's failure. Empty if the pass was the last or has died, so that its exit code counts. */
     public synchronized Future<Optional<Next>> ended(int exitCode, List<String> command) {
-        // A wrapper with a pipe may hide the output, and replace the exit code with 0.
-        if (exitCode != 0 && exitCode != UNFINISHED) {
+        // A wrapper may hide the output, and replace the exit code.
+        if (exitCode == FATAL_ERROR || RunResult.of(exitCode).signal().isPresent()) {
             return Future.succeededFuture(Optional.empty());
         }
         Future<?> reported = last || request != null
@@ -92,11 +93,12 @@ public final class Passes {
 
     private synchronized Optional<Next> next(int exitCode, List<String> command) {
         if (last) {
-            return succeeded ? Optional.empty() : Optional.of(new Next.Done(RunResult.of(1)));
+            return succeeded || exitCode != 0 ? Optional.empty() : Optional.of(new Next.Done(RunResult.of(1)));
         }
         Request next = request;
         if (next == null) {
-            return exitCode == 0 && !canReceiveReports
+            boolean exitCodeCounts = exitCode == 0 ? !canReceiveReports : exitCode != UNFINISHED;
+            return exitCodeCounts
                     ? Optional.empty()
                     : failure(exitCode, "PHP did not report the end of its work; check the job's command and output");
         }
