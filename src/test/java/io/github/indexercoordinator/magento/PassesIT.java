@@ -17,12 +17,7 @@ final class PassesIT extends PhpScriptFixture {
 
     @BeforeEach
     void addStorefront() throws Exception {
-        shop.set("walker", "standard");
-        shop.set("time", "1900000000");
-        shop.addStorefront();
-        sql("""
-                INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
-                SELECT seq, CONCAT('sku-', seq), 1 FROM seq_201_to_9000""");
+        prepareForSlices();
     }
 
     private static String index(String view, int entity) {

@@ -97,6 +97,16 @@ abstract class PhpScriptFixture {
         return php.output();
     }
 
+    /** Stops the clock, and adds the newer walker, all views and 9,000 products. Needs MariaDB. */
+    void prepareForSlices() throws Exception {
+        shop.set("walker", "standard");
+        shop.set("time", "1900000000");
+        shop.addStorefront();
+        sql("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
+                SELECT seq, CONCAT('sku-', seq), 1 FROM seq_201_to_9000""");
+    }
+
     /** The trace of each PHP process so far. */
     List<List<String>> passes() throws IOException {
         List<List<String>> passes = new ArrayList<>();
