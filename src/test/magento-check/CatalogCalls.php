@@ -10,6 +10,7 @@ use Magento\Catalog\Model\Category;
 use Magento\Catalog\Model\Product\Action;
 use Magento\Catalog\Model\ResourceModel\Product as ProductResource;
 use Magento\CatalogRule\Api\CatalogRuleRepositoryInterface;
+use Magento\CatalogRule\Model\Indexer\Rule\RuleProductProcessor;
 use Magento\Framework\ObjectManagerInterface;
 use Magento\Framework\Registry;
 
@@ -58,10 +59,14 @@ final class CatalogCalls
         }
     }
 
+    /** Also requests the rebuild that every save of a rule causes before Magento 2.4.8. */
     public function setDiscount(int $rule, int $percent): void
     {
         $rules = $this->objects->get(CatalogRuleRepositoryInterface::class);
+        $connection = $this->objects->get(ProductResource::class)->getConnection()->beginTransaction();
         $rules->save($rules->get($rule)->setDiscountAmount($percent));
+        $this->objects->get(RuleProductProcessor::class)->markIndexerAsInvalid();
+        $connection->commit();
     }
 
     public function move(int $category, int $parent): void
