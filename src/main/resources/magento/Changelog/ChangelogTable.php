@@ -50,10 +50,10 @@ final class ChangelogTable
         return self::scan(fn (): array => $this->database->ids($sql));
     }
 
-    /** The number of entities in the rows after a version. It stops reading at the limit. */
-    public function count(int $after, int $except = 0, int $limit = PHP_INT_MAX): int
+    /** The number of entities in the rows that entities() reads. It stops reading at the limit. */
+    public function count(int $after, int $upTo = PHP_INT_MAX, int $except = 0, int $limit = PHP_INT_MAX): int
     {
-        $rows = "{{$this->name}} WHERE version_id > $after AND version_id <> $except";
+        $rows = "{{$this->name}} WHERE version_id > $after AND version_id <= $upTo AND version_id <> $except";
         return $this->database->ids($limit === PHP_INT_MAX
             ? "SELECT COUNT(DISTINCT $this->column) FROM $rows"
             : "SELECT COUNT(*) FROM (SELECT DISTINCT $this->column FROM $rows LIMIT $limit) AS found")[0];
@@ -61,7 +61,7 @@ final class ChangelogTable
 
     public function exceeds(int $entities, int $after, int $except = 0): bool
     {
-        return $this->count($after, $except, $entities + 1) > $entities;
+        return $this->count($after, except: $except, limit: $entities + 1) > $entities;
     }
 
     /**
@@ -101,9 +101,9 @@ final class ChangelogTable
     }
 
     /** @return list<int> the entities of the last rows after a version, except for the rows that we have queued */
-    public function newest(int $after, int $count): array
+    public function newest(int $after, int $count = PHP_INT_MAX, bool $shopOnly = false): array
     {
-        $new = "version_id > $after AND {$this->ownRows->exclusion()}";
+        $new = "version_id > $after AND {$this->ownRows->exclusion(withSmallRanges: $shopOnly)}";
         $condition = fn (?int $last): string => $last === null ? $new : "$new AND version_id < $last";
         return $this->firstEntities($count, 'DESC', $condition);
     }

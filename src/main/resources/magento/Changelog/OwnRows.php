@@ -33,21 +33,16 @@ final class OwnRows
         $write();
         $this->written[] = $range = [$before + 1, $log->head()];
         if ($rows >= self::MIN_ROWS) {
-            $ranges = array_slice([...$this->ranges(), $range], -self::MAX_RANGES);
-            $this->database->setFlag($this->flag, ['ranges' => $ranges]);
+            $ranges = [...$this->database->flag($this->flag)['ranges'] ?? [], $range];
+            $this->database->setFlag($this->flag, ['ranges' => array_slice($ranges, -self::MAX_RANGES)]);
         }
     }
 
-    /** An SQL condition for all other rows. */
-    public function exclusion(): string
+    /** An SQL condition for all other rows. Small ranges, such as a late commit, usually count as the shop's. */
+    public function exclusion(bool $withSmallRanges): string
     {
         $outside = fn (array $range): string => vsprintf('version_id NOT BETWEEN %d AND %d', $range);
-        return implode(' AND ', ['TRUE', ...array_map($outside, [...$this->ranges(), ...$this->written])]);
-    }
-
-    /** @return list<array{int, int}> */
-    private function ranges(): array
-    {
-        return $this->database->flag($this->flag)['ranges'] ?? [];
+        $ranges = [...$this->database->flag($this->flag)['ranges'] ?? [], ...($withSmallRanges ? $this->written : [])];
+        return implode(' AND ', ['TRUE', ...array_map($outside, $ranges)]);
     }
 }

@@ -77,13 +77,6 @@ final class ViewQueue
         $this->remove($rows, $version, below: $version);
     }
 
-    /** Removes the rows of an update that has indexed all pending changes. */
-    public function acknowledgeAll(VersionSet $rows, int $version): void
-    {
-        $this->record->requeued = 0;
-        $this->acknowledge($rows, $version);
-    }
-
     /** Removes the rows of a slice, wherever they are. The other rows keep their versions. */
     public function acknowledgeSlice(Slice $slice, int $version): void
     {

@@ -56,8 +56,10 @@ final class SliceProgress
     {
         $version = $queue->reloadVersion();
         $atLeast = $queue->log->count($version, limit: SliceSize::FIRST);
+        // Later rows are added with the next slice.
+        $upTo = $this->state->heads[$queue->id] ?? PHP_INT_MAX;
         return $atLeast < SliceSize::FIRST
             ? $atLeast
-            : max($atLeast, $this->state->counts[$queue->id] ??= $queue->log->count($version));
+            : max($atLeast, $this->state->counts[$queue->id] ??= $queue->log->count($version, $upTo));
     }
 }

@@ -14,16 +14,25 @@ final class SliceSize
     private const MAX = 20000;
     private const MAX_GROWTH = 4;
     private const MAX_SECONDS = 30;
+    /** Quicker slices grow up to this size, because they cost more than their short delay is worth. */
+    private const QUICK_SECONDS = 7;
+    private const QUICK_MAX = 2000;
     /** A new size aims at this much work for each second of fixed cost, which is safely under a third of the pass. */
     private const WORK_PER_COST = 2.5;
+
+    /** A postponed view may fail again, or overtake its sources, so its pass takes no enlarged slice. */
+    public static function usual(RunState $state): int
+    {
+        return $state->only === null ? $state->size : min($state->size, self::FIRST);
+    }
 
     /** The size of a large slice. If no small slices show Magento's own fixed cost, one of twice the size does. */
     public static function next(RunState $state): int
     {
-        $doubles = !$state->hasDoubled && !$state->derivedCosts[0] && $state->slices >= 2
-            && $state->size === self::FIRST && $state->lastSlice[0] > self::SMALL;
+        $doubles = !$state->hasDoubled && !$state->derivedCosts[0] && $state->slices >= 2 && $state->only === null
+            && $state->size < 2 * self::FIRST && $state->lastSlice[0] > self::SMALL;
         $state->hasDoubled = $state->hasDoubled || $doubles;
-        return $doubles ? 2 * $state->size : $state->size;
+        return $doubles ? 2 * $state->size : self::usual($state);
     }
 
     /** Derives the fixed cost from two consecutive slices of different sizes. A small slice counts only once. */
@@ -49,6 +58,7 @@ final class SliceSize
             $seconds > self::MAX_SECONDS => min(1, max(0.5, $factorFor(max($lasting, $measuredCost)))),
             default => 1,
         };
-        $state->size = (int) max(self::MIN, min(self::MAX, $factor * $state->size));
+        $quick = $state->slices > 0 ? min(self::QUICK_MAX, $state->size * self::QUICK_SECONDS / $seconds) : 0;
+        $state->size = (int) max(self::MIN, $quick, min(self::MAX, $factor * $state->size));
     }
 }

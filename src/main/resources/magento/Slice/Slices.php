@@ -67,7 +67,7 @@ final class Slices
             $this->unfinished[$queue->id] = $this->waiting[$queue->id] = $queue;
             return new Slice([], new VersionSet());
         }
-        $size = $this->state->size;
+        $size = SliceSize::usual($this->state);
         if (!$this->isSliced($queue) || ($this->chosen === null && !$queue->log->exceeds($size, $version))) {
             return null;
         }

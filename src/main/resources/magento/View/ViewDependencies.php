@@ -55,7 +55,7 @@ final class ViewDependencies
         $queue->record->outdated = $this->outdated($queue, $entities);
         if ($queue->id === Views::SEARCH && $this->comparedAt !== null) {
             // The comparison has made search load its labels early, so later changes need a new process.
-            $queue->requeue(Ids::common($entities, $queue->log->newest($this->comparedAt, PHP_INT_MAX)));
+            $queue->requeue(Ids::common($entities, $queue->log->newest($this->comparedAt, shopOnly: true)));
         }
         $products = $this->products->of($queue->id, $entities);
         (new ViewRepairs($this->shop, $this->views))->after($queue, $products);

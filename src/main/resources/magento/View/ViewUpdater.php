@@ -133,7 +133,8 @@ final class ViewUpdater
         if ($walk->hasIndexedSlice()) {
             $queue->acknowledgeSlice($slice, $to);
         } else {
-            $queue->acknowledgeAll($rows, $to);
+            $queue->record->requeued = 0;
+            $queue->acknowledge($rows, $to);
         }
         $this->slices->indexed($queue, $indexed, $walk->hasIndexedSlice());
         return true;

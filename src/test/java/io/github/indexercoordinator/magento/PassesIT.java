@@ -178,7 +178,7 @@ final class PassesIT extends PhpScriptFixture {
 
     @Test
     void steadyChangesGetOneSmallPassBetweenTwoLargeOnes() throws Exception {
-        changeFirst(PRICE, 2000);
+        changeFirst(PRICE, 4000);
         sql("""
                 CREATE TRIGGER feed AFTER UPDATE ON m2_mview_state FOR EACH ROW
                 INSERT INTO m2_%s_cl (entity_id) SELECT 9000 FROM DUAL WHERE NEW.view_id = '%s'""".formatted(PRICE, SEARCH));
@@ -204,6 +204,16 @@ final class PassesIT extends PhpScriptFixture {
                                 .ask(
                                         "SELECT JSON_VALUE(flag_data, '$.requeued') FROM m2_flag WHERE flag_code LIKE '%view_grid_view'"))
                 .containsExactly(Long.toString(1700 - done));
+    }
+
+    @Test
+    void changesThatArriveBeforeACountAreNotAddedToItAgain() throws Exception {
+        changeFirst(GRID, 1600);
+        PhpRun php = holdAt(GRID, PhpScript.UPDATE_VIEWS, "--views-only");
+        sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_5001_to_6000".formatted(GRID));
+        release(php);
+
+        assertThat(php.output()).containsPattern("slice 2: .*; remaining: grid_view 1600");
     }
 
     @Test

@@ -34,8 +34,9 @@ final class SliceSizeIT {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             # case | measured fixed cost of the first and of later slices | Magento's | per product | final size
-            usual shop                   | 1  | 1  | 0  | 0.007 | 500  | 500
-            one slow start               | 9  | 1  | 0  | 0.007 | 500  | 500
+            usual shop                   | 1  | 1  | 0  | 0.007 | 800  | 860
+            fast shop                    | 0  | 0  | 0  | 0.001 | 2000 | 2000
+            one slow start               | 9  | 1  | 0  | 0.007 | 800  | 860
             slice just under 30 s        | 1  | 1  | 0  | 0.057 | 500  | 500
             slow shop                    | 1  | 1  | 0  | 0.2   | 100  | 145
             huge changelog               | 6  | 6  | 0  | 0.007 | 1715 | 2200
