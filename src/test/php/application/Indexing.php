@@ -61,7 +61,15 @@ final class Indexing
     /** @return array<string, array<string, mixed>> */
     public static function indexers(): array
     {
-        return self::INDEXERS + (Storage::setting('storefront') === '' ? [] : self::STOREFRONT);
+        $indexers = self::INDEXERS + (Storage::setting('storefront') === '' ? [] : self::STOREFRONT);
+        $feed = ['feed' => ['view_id' => 'feed_view']];
+        return match (Storage::setting('extension')) {
+            '' => $indexers,
+            'first' => $feed + $indexers,
+            'last' => $indexers + $feed,
+            'source of search' => array_diff_key($indexers, [self::SEARCH => true]) + $feed
+                + [self::SEARCH => ['view_id' => self::SEARCH, 'dependencies' => ['catalog_product_price', 'feed']]],
+        };
     }
 
     public function indexer(string $id): Stub

@@ -81,11 +81,11 @@ final class ChangelogTable
     }
 
     /** @param list<int> $entities the slice has those of them that have a row after the version */
-    public function slice(array $entities, int $after): Slice
+    public function slice(array $entities, int $after, int $upTo = PHP_INT_MAX): Slice
     {
         [$found, $versions] = [[], new VersionSet()];
         do {
-            $condition = "version_id > $after AND $this->column IN (?)";
+            $condition = "version_id > $after AND version_id <= $upTo AND $this->column IN (?)";
             $rows = self::scan(fn (): array => $this->page($condition, 'ASC', self::READ_BATCH, $entities));
             array_map($versions->append(...), array_keys($rows));
             $found += array_flip(array_unique($rows));

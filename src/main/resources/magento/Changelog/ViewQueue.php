@@ -37,6 +37,11 @@ final class ViewQueue
         return (int) $this->view->getState()->loadByView($this->id)->getVersionId();
     }
 
+    public function hasUnprocessed(): bool
+    {
+        return $this->log->exceeds(0, 0, except: $this->record->processed);
+    }
+
     /** @return list<int> the entities that are not known to be indexed, in the rows up to the given version */
     public function unprocessed(int $upTo = PHP_INT_MAX): array
     {

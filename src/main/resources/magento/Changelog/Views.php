@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Changelog;
 
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Shop\StandardIndexers;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 use Magento\Framework\Mview\ViewInterface;
 
@@ -26,6 +27,9 @@ final class Views
 
     /** @var array<string, ViewQueue> in Magento's order, except that each view follows its sources */
     public readonly array $queues;
+    /** @var array<string, list<string>> by view of an extension, the earlier views that it may read */
+    public readonly array $awaited;
+
     /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
     private array $sources = [
         self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
@@ -58,12 +62,34 @@ final class Views
         };
         array_map($visit, array_keys($views));
         $this->queues = $queues;
+        $this->awaited = $this->findAwaited($shop);
+    }
+
+    /** @return array<string, list<string>> */
+    private function findAwaited(Shop $shop): array
+    {
+        $awaited = $earlier = [];
+        foreach (array_keys($this->queues) as $id) {
+            if (!array_intersect([$id, ...$shop->indexersOf($id)], StandardIndexers::ALL)) {
+                $catalog = array_intersect($earlier, StandardIndexers::CATALOG);
+                $read = array_merge($catalog, ...array_map($this->sourcesOf(...), [$id, ...$catalog]));
+                $awaited[$id] = array_values(array_intersect($earlier, $read));
+            }
+            $earlier[] = $id;
+        }
+        return $awaited;
     }
 
     /** @return list<string> */
     public function sourcesOf(string $view): array
     {
         return $this->sources[$view] ?? [];
+    }
+
+    /** @return list<string> its sources, and those that an extension may have left undeclared */
+    public function before(string $view): array
+    {
+        return $this->awaited[$view] ?? $this->sourcesOf($view);
     }
 
     /**

@@ -12,6 +12,7 @@ use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Shop\StandardIndexers;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
 use Magento\Indexer\Model\Processor;
 use Throwable;
@@ -36,6 +37,9 @@ final class InvalidIndexes
         $isUsed = false;
         foreach (array_diff($enabled, array_keys($results)) as $id) {
             $sources = array_intersect($dependencies->getIndexerIdsToRunBefore($id), $enabled);
+            if (!in_array($id, StandardIndexers::ALL, true) && $this->shop->indexer($id)->isInvalid()) {
+                $sources = [...$sources, ...array_intersect(array_keys($results), StandardIndexers::CATALOG)];
+            }
             if (array_intersect($sources, array_keys($results, false, true))) {
                 echo "$id: skipped, because an index that it reads could not be built\n";
                 $results[$id] = false;

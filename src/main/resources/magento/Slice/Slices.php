@@ -28,6 +28,7 @@ final class Slices
     private const CHILDREN = 4;
 
     public readonly SliceProgress $progress;
+    public readonly ExtensionOrder $order;
     private Products $products;
     private float $startedAt;
     /** The products in the slice, or 0 if it is small. */
@@ -54,6 +55,7 @@ final class Slices
     ) {
         $this->products = new Products($shop->database);
         $this->progress = new SliceProgress($shop, $state);
+        $this->order = new ExtensionOrder($shop, $views, $state);
         $this->startedAt = microtime(true);
         $others = $state->only === null ? [] : array_diff($state->unfinished, $state->only);
         $this->unfinished = array_intersect_key($views->queues, array_flip($others));
@@ -62,6 +64,9 @@ final class Slices
     /** What the view indexes now, which may be nothing. Null means all of its pending changes. */
     public function of(ViewQueue $queue, int $version): ?Slice
     {
+        if (isset($this->views->awaited[$queue->id])) {
+            return $this->ofExtension($queue, $version);
+        }
         $this->updateDue($queue);
         if ($this->mustWait($queue, $version)) {
             $this->unfinished[$queue->id] = $this->waiting[$queue->id] = $queue;
@@ -77,6 +82,29 @@ final class Slices
             $this->unfinished[$queue->id] = $queue;
         }
         return $slice;
+    }
+
+    /** The ids of an extension's view need not be products, so it takes its own oldest rows. */
+    private function ofExtension(ViewQueue $queue, int $version): ?Slice
+    {
+        $needsSlice = fn (ViewQueue $view): bool => isset($this->unfinished[$view->id]) && $this->hasDueRows($view);
+        $limit = $this->order->limit($queue, $needsSlice);
+        if ($limit > 0) {
+            $this->updateDue($queue, $limit);
+        }
+        $pending = $queue->log->count($version, $limit, limit: SliceSize::usual($this->state) + 1);
+        if ($pending > 0 && !$this->isWalked($queue)) {
+            return null;
+        }
+        if ($pending > SliceSize::usual($this->state)) {
+            $this->chosen ??= $this->choose();
+            $pending = $this->size;
+        }
+        if ($pending === 0) {
+            $this->unfinished[$queue->id] = $queue;
+            return new Slice([], new VersionSet());
+        }
+        return $queue->log->slice($queue->log->oldest($version, $pending), $version, $limit);
     }
 
     /** @param list<int> $entities */
@@ -95,7 +123,7 @@ final class Slices
     {
         $isYoung = $this->shop->now() - $this->state->startedAt < self::MIN_RUN;
         $needsSlice = fn (ViewQueue $queue): bool => $this->hasDueRows($queue)
-            || ($isYoung && $queue->log->exceeds(SliceSize::FIRST, $queue->reloadVersion()));
+            || ($isYoung && $this->isSliced($queue) && $queue->log->exceeds(SliceSize::FIRST, $queue->reloadVersion()));
         return (bool) array_filter($this->unfinished, $needsSlice);
     }
 
@@ -122,22 +150,22 @@ final class Slices
     }
 
     /** What a source causes in a view, while it indexes changes that are due, is due as well. */
-    private function updateDue(ViewQueue $queue): void
+    private function updateDue(ViewQueue $queue, ?int $limit = null): void
     {
-        $sources = array_intersect($this->views->sourcesOf($queue->id), array_keys($this->indexed));
+        $sources = array_intersect($this->views->before($queue->id), array_keys($this->indexed));
         $isNew = !isset($this->state->due[$queue->id])
             || array_intersect($sources, array_keys($this->hadDueRows, true));
         if ($isNew) {
-            $this->state->due[$queue->id] = $queue->log->head();
+            $this->state->due[$queue->id] = $limit ?? $queue->log->head();
         }
         $this->hadDueRows[$queue->id] = $isNew || $this->hasDueRows($queue);
     }
 
-    /** The ids of a view that we do not know count as products. */
+    /** Whether the view takes the products of the slice. */
     private function isSliced(ViewQueue $queue): bool
     {
         return !in_array($queue->id, [Products::RULE_DEFINITIONS, Products::CATEGORY_TREE], true)
-            && $this->isWalked($queue);
+            && !isset($this->views->awaited[$queue->id]) && $this->isWalked($queue);
     }
 
     private function isWalked(ViewQueue $queue): bool
@@ -147,18 +175,17 @@ final class Slices
 
     private function hasDueRows(ViewQueue $queue): bool
     {
-        return (bool) $queue->log->entities($queue->reloadVersion(), $this->state->due[$queue->id], limit: 1);
+        return (bool) $queue->log->entities($queue->reloadVersion(), $this->state->due[$queue->id] ?? 0, limit: 1);
     }
 
-    /** A view that keeps its walker would index its whole backlog from outdated sources, and then again. */
+    /** Unless it shares the slice with its sources, a view would index its backlog from old data, and then again. */
     private function mustWait(ViewQueue $queue, int $version): bool
     {
         $sources = array_intersect_key($this->unfinished, array_flip($this->views->sourcesOf($queue->id)));
-        return $sources
-            && ($this->isWalked($queue)
-                ? array_intersect_key($sources, $this->waiting)
-                : array_filter($sources, $this->hasDueRows(...)))
-            && $queue->log->exceeds($this->state->size, $version);
+        $isBehind = fn (ViewQueue $source): bool => $this->isWalked($queue) && $this->isSliced($source)
+            ? isset($this->waiting[$source->id])
+            : $this->hasDueRows($source);
+        return array_filter($sources, $isBehind) && $queue->log->exceeds($this->state->size, $version);
     }
 
     /**

@@ -35,6 +35,9 @@ final class ViewUpdater
     {
         $from = $queue->reloadVersion();
         if (!$queue->view->isIdle()) {
+            if (str_starts_with(RebuildCheckpoint::viewStamp($this->shop->database, $queue->id), 'suspended')) {
+                $this->slices->order->hold($queue->id);
+            }
             return;
         }
         $checkpoint = RebuildCheckpoint::find($this->shop->database, $queue->id);
@@ -48,14 +51,14 @@ final class ViewUpdater
             // After a reset of the changelog's counter, requeued rows would be skipped too. Nodes report this state.
             return;
         }
-        if ($head === $from && !$queue->log->exceeds(0, 0, except: $queue->record->processed)) {
+        if ($head === $from && !$queue->hasUnprocessed()) {
             $queue->record->requeued = 0;
             return;
         }
-        if ($this->isRebuilding($queue) || $this->limits->deferToFullReindex($queue, $from)) {
-            return;
-        }
-        if ($queue->id === Products::RULE_DEFINITIONS && $this->rulesMustWait($queue)) {
+        $isLeftToRebuild = $this->isRebuilding($queue) || $this->limits->deferToFullReindex($queue, $from)
+            || ($queue->id === Products::RULE_DEFINITIONS && $this->rulesMustWait($queue));
+        if ($isLeftToRebuild) {
+            $this->slices->order->hold($queue->id);
             return;
         }
         $this->dependencies->beforeRecovery($queue, $from);

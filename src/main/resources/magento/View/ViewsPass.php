@@ -124,7 +124,14 @@ final class ViewsPass
         $slices = new Slices($this->shop, $this->views, $queues, $state);
         $updater = new ViewUpdater($this->shop, $this->views, $this->dependencies, $slices, $this->journal, $limits);
         $isLast = $state->retries >= ($this->scheduled ? 2 : 1);
-        $failed = array_filter($queues, fn (ViewQueue $queue): bool => !$this->attempt($updater, $queue, $isLast));
+        $failed = false;
+        foreach ($queues as $id => $queue) {
+            if (!$this->attempt($updater, $queue, $isLast)) {
+                $slices->order->retry($id);
+                $failed = true;
+            }
+        }
+        $slices->order->publish(array_keys($queues));
         $state->retries = $failed ? $state->retries + 1 : 0;
         return $slices;
     }
@@ -134,7 +141,7 @@ final class ViewsPass
     {
         $ids = [];
         foreach (array_diff_key($this->views->queues, array_flip($this->state->blocked)) as $id => $queue) {
-            if ($queue->record->postponedSince !== null || array_intersect($this->views->sourcesOf($id), $ids)) {
+            if ($queue->record->postponedSince !== null || array_intersect($this->views->before($id), $ids)) {
                 $ids[] = $id;
             }
         }

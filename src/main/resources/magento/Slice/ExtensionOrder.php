@@ -1,0 +1,98 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Slice;
+
+use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Changelog\Views;
+use IndexerCoordinator\Cron\Shop\Shop;
+
+/**
+ * Keeps the views of extensions behind the catalog. Such a view may read any earlier index without declaring it, and
+ * its ids need not be products, so what it has indexed too early could not be queued again.
+ *
+ * Its due version is read before those of the catalog. Once the catalog has no due rows, the view can therefore take
+ * its own, however many changes have arrived since.
+ */
+final class ExtensionOrder
+{
+    /** Lists the waiting views, so that the nodes do not report them as stuck (Backlogs.java). */
+    private const FLAG = 'waiting';
+
+    /** @var list<string> the views whose changes this pass has left to a rebuild */
+    private array $held = [];
+    /** @var list<string> the views that the next pass tries again */
+    private array $failed = [];
+    /** @var list<string> */
+    private array $waiting = [];
+
+    public function __construct(private Shop $shop, private Views $views, private RunState $state)
+    {
+        foreach ($state->due ? [] : array_intersect_key($views->queues, $views->awaited) as $id => $queue) {
+            $state->due[$id] = $queue->log->exists() ? $queue->log->head() : 0;
+        }
+    }
+
+    /** The run does not wait for a view that is postponed or left to a rebuild, nor for those that follow it. */
+    public function hold(string $view): void
+    {
+        $this->held[] = $view;
+        foreach ($this->views->awaited as $id => $awaited) {
+            if (in_array($view, $awaited, true)) {
+                unset($this->state->due[$id]);
+            }
+        }
+    }
+
+    public function retry(string $view): void
+    {
+        $this->failed[] = $view;
+    }
+
+    /**
+     * Returns the version up to which the view may take its rows now, or 0 if it waits.
+     *
+     * @param callable(ViewQueue): bool $needsSlice whether a view has left due rows to a further slice
+     */
+    public function limit(ViewQueue $queue, callable $needsSlice): int
+    {
+        $head = $queue->log->head();
+        $earlier = array_intersect_key($this->views->queues, array_flip($this->views->awaited[$queue->id]));
+        $held = array_filter($earlier, $this->isHeld(...));
+        array_map($this->hold(...), array_keys($held));
+        $behind = $held ?: array_intersect_key($earlier, array_flip($this->failed))
+            ?: array_filter($earlier, $needsSlice);
+        $changed = $behind ?: array_filter($earlier, fn (ViewQueue $view): bool => $view->hasUnprocessed());
+        if (!$changed) {
+            return $head;
+        }
+        if (!$behind && isset($this->state->due[$queue->id])) {
+            return $this->state->due[$queue->id];
+        }
+        $this->waiting[] = $queue->id;
+        // The node reads this line (ViewTracker.java).
+        printf("%s: waiting for %s\n", $queue->id, array_key_first($changed));
+        return 0;
+    }
+
+    /** @param list<string> $views those that have had their turn in this pass */
+    public function publish(array $views): void
+    {
+        $stored = $this->shop->database->flag(self::FLAG)['views'] ?? [];
+        $waiting = [...array_diff($stored, $views), ...$this->waiting];
+        if ($waiting !== $stored) {
+            $this->shop->database->setFlag(self::FLAG, array_filter(['views' => $waiting]));
+        }
+    }
+
+    private function isHeld(ViewQueue $view): bool
+    {
+        // After a source's rebuild, the outdated entities of an invalid index are left to its own rebuild.
+        $needsRebuild = fn (string $id): bool => $this->shop->isRebuilding($id)
+            || ($view->record->outdated !== [] && $this->shop->indexer($id)->isInvalid());
+        return in_array($view->id, $this->held, true)
+            || $view->record->postponedSince !== null
+            || array_filter($this->shop->indexersOf($view->id), $needsRebuild);
+    }
+}

@@ -1,0 +1,224 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.PhpRun;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An extension's indexer declares no dependency, and still never overtakes the catalog indexes before it. */
+@Tag("slow")
+final class ExtensionViewsIT extends PhpScriptFixture {
+
+    private static final String FEED = "feed_view";
+
+    @BeforeEach
+    void addExtension() throws Exception {
+        prepareForSlices();
+        shop.set("extension", "last");
+        sql("""
+                CREATE TABLE m2_feed_view_cl LIKE m2_catalog_product_price_cl;
+                INSERT INTO m2_indexer_state (indexer_id, status) VALUES ('feed', 'valid');
+                INSERT INTO m2_mview_state (view_id, mode, status, version_id) VALUES ('feed_view', 'enabled', 'idle', 0)
+                """);
+    }
+
+    private void changeProduct(int id) throws Exception {
+        shop.change(PRICE, id);
+        shop.change(FEED, id);
+    }
+
+    private List<String> waiting() throws Exception {
+        return shop.database().ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%waiting'");
+    }
+
+    private void assertFollows(String later, String earlier) throws Exception {
+        assertThat(shop.trace().stream().dropWhile(line -> !line.startsWith("index " + later)))
+                .isNotEmpty()
+                .noneMatch(line -> line.startsWith("index " + earlier));
+    }
+
+    /** Each update of search is followed by a new price, so that the catalog is never without changes. */
+    private void startSteadyFeed() throws Exception {
+        sql("""
+                CREATE TRIGGER steady AFTER UPDATE ON m2_mview_state FOR EACH ROW
+                INSERT INTO m2_catalog_product_price_cl (entity_id)
+                SELECT 9000 FROM DUAL WHERE NEW.view_id = 'catalogsearch_fulltext'""");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"standard", "own in feed_view", ""})
+    void waitsForARebuildWithoutAFurtherPass(String walker) throws Exception {
+        shop.set("walker", walker);
+        shop.setStatus(PRICE, "invalid");
+        PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
+        shop.change(PRICE, 7);
+        changeFirst(FEED, 600);
+
+        assertThat(scheduledRun()).contains("feed_view: waiting for " + PRICE);
+        assertThat(indexed(FEED)).isEmpty();
+        assertThat(passes()).hasSize(2);
+        assertThat(waiting()).containsExactly("{\"views\":[\"feed_view\"]}");
+
+        release(rebuild);
+        scheduledRun();
+        assertThat(indexed(FEED)).hasSize(600);
+        assertFollows(FEED, PRICE);
+        assertThat(waiting()).isEmpty();
+    }
+
+    @Test
+    void waitsForARebuildThatEndsDuringThePass() throws Exception {
+        shop.setStatus(PRICE, "working");
+        changeProduct(7);
+        shop.change(GRID, 1);
+        PhpRun php = holdAt(GRID, PhpScript.UPDATE_VIEWS);
+        shop.setStatus(PRICE, "valid");
+        release(php);
+
+        assertThat(indexed(FEED)).isEmpty();
+    }
+
+    @Test
+    void waitsForAPostponedViewAndSharesItsPass() throws Exception {
+        changeProduct(7);
+        shop.set("fault-" + PRICE, "always-throw");
+        scheduledRun();
+        watchRun();
+        assertThat(indexed(FEED)).isEmpty();
+        assertThat(passes()).hasSize(3 + 1);
+
+        shop.set("fault-" + PRICE, "");
+        scheduledRun();
+        assertFollows(FEED, PRICE);
+        assertThat(passes()).hasSize(3 + 1 + 2);
+    }
+
+    @Test
+    void waitsForChangesThatAreLeftToARebuild() throws Exception {
+        changeFirst(PRICE, 20);
+        shop.change(FEED, 7);
+
+        run(0, PhpScript.UPDATE_VIEWS, PRICE + "=10");
+
+        assertThat(indexed(FEED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"standard", "own in feed_view"})
+    void followsABacklogInItsLastPassAndGetsNoProductsQueued(String walker) throws Exception {
+        shop.set("walker", walker);
+        changeFirst(PRICE, 1500);
+        shop.change(FEED, 70_000);
+
+        watchRun();
+
+        assertFollows(FEED, SEARCH);
+        assertThat(indexed(FEED)).containsExactly(70_000);
+        assertThat(passes().get(passes().size() - 1)).anyMatch(line -> line.startsWith("index " + PRICE));
+    }
+
+    @Test
+    void rowThatArrivesAfterTheCatalogsTurnStaysPending() throws Exception {
+        changeProduct(7);
+        PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS);
+        changeProduct(7);
+        changeProduct(8);
+        release(php);
+        assertThat(indexed(FEED)).containsExactly(7);
+        assertThat(passes()).hasSize(1);
+
+        watchRun();
+        assertThat(indexed(FEED)).containsExactly(7, 7, 8);
+    }
+
+    @Test
+    void rowThatACatalogUpdateWritesIsTakenInTheSamePass() throws Exception {
+        sql("""
+                CREATE TRIGGER subscription AFTER UPDATE ON m2_cataloginventory_stock_status FOR EACH ROW
+                INSERT INTO m2_feed_view_cl (entity_id) SELECT NEW.product_id FROM DUAL WHERE NOT NEW.stock_status""");
+        sellOut(1);
+
+        watchRun();
+
+        assertThat(indexed(FEED)).containsExactly(1);
+        assertThat(passes()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"standard", "own in feed_view"})
+    void steadyFeedDoesNotStarveIt(String walker) throws Exception {
+        shop.set("walker", walker);
+        startSteadyFeed();
+        changeFirst(PRICE, 1200);
+        changeFirst(FEED, 6000);
+
+        watchRun();
+
+        assertThat(indexed(FEED)).hasSize(6000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void ownFailureIsRetriedUnderASteadyFeed() throws Exception {
+        startSteadyFeed();
+        changeProduct(7);
+        shop.set("fault-before-" + FEED, "always-throw");
+        scheduledRun();
+        shop.set("fault-before-" + FEED, "");
+
+        scheduledRun();
+
+        assertThat(indexed(FEED)).containsExactly(7);
+    }
+
+    @Test
+    void catalogViewThatDependsOnItIndexesABacklogOnce() throws Exception {
+        shop.set("extension", "source of search");
+        for (String view : List.of(PRICE, FEED, SEARCH)) {
+            changeFirst(view, 5000);
+        }
+
+        watchRun();
+
+        assertFollows(SEARCH, FEED);
+        assertThat(indexed(SEARCH)).hasSize(5000);
+    }
+
+    @Test
+    void doesNotWaitForALaterIndex() throws Exception {
+        shop.set("extension", "first");
+        shop.setStatus(PRICE, "working");
+        changeProduct(7);
+
+        watchRun();
+
+        assertThat(indexed(FEED)).containsExactly(7);
+    }
+
+    @Test
+    void doesNotWaitForAnIndexThatTheOperatorHasSuspended() throws Exception {
+        shop.setStatus(PRICE, "suspended");
+        changeProduct(7);
+
+        watchRun();
+
+        assertThat(indexed(FEED)).containsExactly(7);
+    }
+
+    @Test
+    void isNotRebuiltFromACatalogIndexThatHasFailed() throws Exception {
+        shop.setStatus(PRICE, "invalid");
+        shop.setStatus("feed", "invalid");
+        shop.set("fault-rebuild-" + PRICE, "throw");
+
+        run(1, PhpScript.REINDEX_INVALID, "feed", PRICE);
+        run(0, PhpScript.REINDEX_INVALID, "feed", PRICE);
+
+        assertThat(shop.trace()).containsSubsequence("rebuild " + PRICE, "rebuild feed");
+    }
+}
