@@ -59,6 +59,10 @@ final class Application
     /** @param array<string, object> $arguments */
     private function make(string $type, array $arguments = []): object
     {
+        if (basename(strtr($type, '\\', '/')) === Storage::setting('broken-type')) {
+            throw new ReflectionException('injected');
+        }
+        $this->storage->faultInCaller();
         if (isset($this->preferences[$type])) {
             return new $this->preferences[$type]();
         }

@@ -30,9 +30,26 @@ final class Storage
         if (self::setting('traced-statement') !== '' && str_contains($sql, self::setting('traced-statement'))) {
             self::trace('statement');
         }
-        $statement = $this->database->prepare($sql);
+        $statement = $this->database->prepare($this->checked($sql));
         $statement->execute($values);
         return $statement->fetchAll(PDO::FETCH_COLUMN);
+    }
+
+    private function checked(string $sql): string
+    {
+        $this->faultInCaller();
+        return self::setting('without-md5') === '' ? $sql : str_replace('MD5(', 'REMOVED_MD5(', $sql);
+    }
+
+    /** Injects the fault "caller" if the method in the setting "faulty-caller", as Class::method, is on the stack. */
+    public function faultInCaller(): void
+    {
+        $caller = self::setting('faulty-caller');
+        $stack = $caller === '' ? [] : debug_backtrace(DEBUG_BACKTRACE_IGNORE_ARGS);
+        $methods = array_map(fn ($call) => ($call['class'] ?? '') . "::{$call['function']}", $stack);
+        if (array_filter($methods, fn ($method) => str_ends_with($method, "\\$caller"))) {
+            $this->fault('caller');
+        }
     }
 
     public function resource(): Stub
@@ -43,7 +60,7 @@ final class Storage
             getTransactionLevel: fn () => (int) $this->database->inTransaction(),
             rollBack: fn () => $this->query('ROLLBACK'),
             isTableExists: fn ($table) => (bool) $this->query('SHOW TABLES LIKE ?', [$table]),
-            fetchAll: fn ($sql) => $this->database->query($sql)->fetchAll(PDO::FETCH_ASSOC),
+            fetchAll: fn ($sql) => $this->database->query($this->checked($sql))->fetchAll(PDO::FETCH_ASSOC),
             insertMultiple: $this->insert(...),
         ));
     }
@@ -112,7 +129,9 @@ final class Storage
             $record = ['message' => 'General error: 1205 Lock wait timeout exceeded; try restarting transaction'];
             array_map(fn ($processor) => $processor($record), $this->logProcessors);
         }
-        $this->query('START TRANSACTION');
+        if ($point !== 'caller') {
+            $this->query('START TRANSACTION');
+        }
         match ($fault) {
             'kill' => posix_kill(getmypid(), SIGKILL),
             'exit' => exit(0),

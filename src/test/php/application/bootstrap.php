@@ -16,6 +16,10 @@ spl_autoload_register(static function (string $class): void {
     if (!KnownTypes::has($class)) {
         return;
     }
+    if (is_file("var/$name.php")) {
+        require "var/$name.php"; // The test has patched this class.
+        return;
+    }
     if (is_file(__DIR__ . "/named/$name.php")) {
         require __DIR__ . "/named/$name.php"; // The scripts check the names of these classes.
         return;

@@ -102,7 +102,7 @@ final class RebuildCheckpoint
         ];
     }
 
-    private static function indexerStamp(Database $database, string $indexer): string
+    public static function indexerStamp(Database $database, string $indexer): string
     {
         $sql = "SELECT CONCAT_WS('/', status, updated) FROM {indexer_state} WHERE indexer_id = ?";
         return $database->value($sql, [$indexer]);

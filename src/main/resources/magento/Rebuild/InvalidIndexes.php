@@ -7,6 +7,8 @@ namespace IndexerCoordinator\Cron\Rebuild;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Purge\CachePurger;
+use IndexerCoordinator\Cron\Repair\Repair;
+use IndexerCoordinator\Cron\Repair\RequiredRebuilds;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
@@ -86,7 +88,7 @@ final class InvalidIndexes
         $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
         $rulePrices = $this->rememberRulePrices($id);
         $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
-        $rulePrices?->queueDifferences();
+        $this->compareOrInvalidate(fn () => $rulePrices?->queueDifferences());
         $this->shop->database->setFlag("unpurged_$id", []);
 
         $indexer = $this->shop->indexer($id);
@@ -106,9 +108,21 @@ final class InvalidIndexes
         }
         $prices = RulePrices::ofRebuild($this->shop);
         if (!$prices->areReadersInvalid()) {
-            $prices->remember();
+            $this->compareOrInvalidate($prices->remember(...));
         }
         return $prices;
+    }
+
+    /** Our comparison must not prevent the rebuild. Magento itself invalidates the readers when a rule is saved. */
+    private function compareOrInvalidate(callable $step): void
+    {
+        try {
+            $step();
+        } catch (Throwable $error) {
+            $this->shop->database->rollBack();
+            $this->shop->report('rule prices', $error);
+            (new RequiredRebuilds($this->shop))->add(Repair::OF_PRICES, 'the rule prices cannot be compared');
+        }
     }
 
     /**

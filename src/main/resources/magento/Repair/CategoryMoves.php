@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Shop\Database;
+use IndexerCoordinator\Cron\Shop\Hooks;
 
 /**
  * Finds the products that an update of the category tree has really moved. Its changelog does not tell a move from
@@ -41,9 +42,18 @@ final class CategoryMoves
 
     /**
      * @param list<int> $products
-     * @return array<int, int> by product; empty while a new store has no index
+     * @return array<int, int> by product; empty if they are unknown, so that all products count as moved
      */
     private function checksums(array $products): array
+    {
+        return Hooks::attempt('comparison of categories', fn (): array => $this->read($products)) ?? [];
+    }
+
+    /**
+     * @param list<int> $products
+     * @return array<int, int> empty while a new store has no index
+     */
+    private function read(array $products): array
     {
         $checksums = array_fill_keys($products, 0);
         foreach ($this->database->ids('SELECT store_id FROM {store} WHERE store_id > 0') as $store) {
@@ -51,8 +61,8 @@ final class CategoryMoves
             if (!$this->database->hasTable($table)) {
                 return [];
             }
-            $sql = "SELECT product_id, BIT_XOR(CRC32(MD5(CONCAT_WS('/', $store, category_id, position, is_parent))))"
-                . " AS checksum FROM {{$table}} WHERE product_id IN (?) GROUP BY 1";
+            $hash = $this->database->checksum("CONCAT_WS('/', $store, category_id, position, is_parent)");
+            $sql = "SELECT product_id, BIT_XOR($hash) AS checksum FROM {{$table}} WHERE product_id IN (?) GROUP BY 1";
             foreach (array_chunk($products, self::BATCH) as $batch) {
                 foreach ($this->database->rows($sql, $batch) as ['product_id' => $id, 'checksum' => $checksum]) {
                     $checksums[$id] ^= (int) $checksum;

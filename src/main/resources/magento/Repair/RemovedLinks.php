@@ -74,7 +74,7 @@ final class RemovedLinks
         $links = $products->links();
         $newest = $this->database->ids('SELECT MAX(entity_id) FROM {catalog_product_entity}')[0];
         $known = $record->newest ?? $newest;
-        $hash = "CRC32(MD5(CONCAT(id, '/', other)))";
+        $hash = $this->database->checksum("CONCAT(id, '/', other)");
         // The comparison leaves out the links of new products, which would queue every product in their buckets.
         // UNION removes the copies of a link in Adobe Commerce's product versions, which would cancel each other out.
         $sql = 'SELECT id % ' . self::BUCKETS . " AS bucket, BIT_XOR($hash) AS checksum,"

@@ -20,7 +20,6 @@ use Magento\Framework\Stdlib\DateTime\TimezoneInterface;
 final class RulePrices
 {
     private const CHECKSUM_BITS = 31;
-    private const READERS = [Views::PRICE, Views::SEARCH];
 
     private function __construct(private Shop $shop, private string $flag)
     {
@@ -41,7 +40,7 @@ final class RulePrices
     /** Whether the indexes that read the rule prices are going to be rebuilt anyway. */
     public function areReadersInvalid(): bool
     {
-        $readers = array_intersect(self::READERS, array_keys($this->shop->indexers()));
+        $readers = array_intersect(Repair::OF_PRICES, array_keys($this->shop->indexers()));
         return !array_filter($readers, fn (string $id): bool => !$this->shop->indexer($id)->isInvalid());
     }
 
@@ -87,7 +86,7 @@ final class RulePrices
             $after = isset($stored['overflow']) ? null : $this->current();
             if ($after === null) {
                 (new RequiredRebuilds($this->shop))
-                    ->add(self::READERS, 'too many products have a catalog rule to compare them');
+                    ->add(Repair::OF_PRICES, 'too many products have a catalog rule to compare them');
             } else {
                 $log->append(self::differing(self::unpack($stored['ids'], $stored['checksums'] ?? []), $after));
             }
@@ -99,7 +98,8 @@ final class RulePrices
     private function current(): ?array
     {
         $bits = self::CHECKSUM_BITS;
-        $checksum = "BIT_XOR(CRC32(MD5(CONCAT_WS('/', rule_date, website_id, customer_group_id, rule_price)))) >> 1";
+        $hash = $this->shop->database->checksum("CONCAT_WS('/', rule_date, website_id, customer_group_id, rule_price)");
+        $checksum = "BIT_XOR($hash) >> 1";
         $prices = $this->shop->database->ids(
             "SELECT (product_id << $bits) | ($checksum) FROM {catalogrule_product_price} WHERE {$this->isInUse()}"
                 . ' GROUP BY product_id LIMIT ' . (Database::MAX_STORED_IDS + 1)

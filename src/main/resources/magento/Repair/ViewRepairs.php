@@ -9,42 +9,52 @@ use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
 
-/** Starts the repairs that follow the update of a view. UnloggedChanges starts those that no update announces. */
+/** The repairs that follow the update of a view. UnloggedChanges has those that no update announces. */
 final class ViewRepairs
 {
     public function __construct(private Shop $shop, private Views $views)
     {
     }
 
-    /** @param list<int> $products those that the view has just indexed */
-    public function after(ViewQueue $queue, array $products): void
+    /** @return list<Repair> each takes the products that the view has just indexed */
+    public function after(ViewQueue $queue): array
     {
-        $view = $queue->id;
-        if ($view === Products::RULE_DEFINITIONS) {
-            RulePrices::ofView($this->shop)->queueDifferences();
-        }
-        if ($view === Views::STOCK) {
-            $reprice = fn (array $flipped) => $this->views->changed($flipped, [Views::PRICE]);
-            (new SoldOutProducts($this->shop))->findChanges($queue->record, $products, $reprice);
-        }
-        if ($view === Products::INVENTORY) {
-            (new SavedStock($this->shop, $this->views))->check($products);
-        }
-        // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
-        if (in_array($view, [...Views::STOCKS, Views::SEARCH], true)) {
-            (new BundleStock($this->shop, $this->views))->check($products);
-            (new NewBundles($this->shop, $this->views))->addMissingRows($products);
-        }
-        // A deletion fires only the triggers of the product table, which the price view has.
-        if ($view === Views::PRICE) {
-            $this->repairDeleted((new Products($this->shop->database))->deleted($products));
-        }
+        [$shop, $views] = [$this->shop, $this->views];
+        $bundles = [
+            new Repair('bundle stock', Repair::OF_STOCK, (new BundleStock($shop, $views))->check(...)),
+            new Repair('new bundles', Repair::OF_STOCK, (new NewBundles($shop, $views))->addMissingRows(...)),
+        ];
+        return match ($queue->id) {
+            Products::RULE_DEFINITIONS => [
+                new Repair('rule prices', Repair::OF_PRICES, RulePrices::ofView($shop)->queueDifferences(...)),
+            ],
+            Views::STOCK => [
+                new Repair('sold-out products', Repair::OF_PRICES, fn (array $ids) => $this->reprice($queue, $ids)),
+                ...$bundles,
+            ],
+            Products::INVENTORY => [
+                new Repair('saved stock', Repair::OF_STOCK, (new SavedStock($shop, $views))->check(...)),
+                ...$bundles,
+            ],
+            // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
+            Views::SEARCH => $bundles,
+            // A deletion fires only the triggers of the product table, which the price view has.
+            Views::PRICE => [new Repair('deleted products', Views::PRODUCT_VIEWS, $this->repairDeleted(...))],
+            default => [],
+        };
     }
 
-    /** @param list<int> $deleted */
-    private function repairDeleted(array $deleted): void
+    /** @param list<int> $products */
+    private function reprice(ViewQueue $stock, array $products): void
     {
-        if ($deleted) {
+        $queue = fn (array $flipped) => $this->views->changed($flipped, [Views::PRICE]);
+        (new SoldOutProducts($this->shop))->findChanges($stock->record, $products, $queue);
+    }
+
+    /** @param list<int> $products */
+    private function repairDeleted(array $products): void
+    {
+        if ($deleted = (new Products($this->shop->database))->deleted($products)) {
             (new RemovedLinks($this->shop->database))->suspect();
             $view = $this->views->firstScheduled(Views::CATEGORIES, Views::ATTRIBUTES);
             $this->views->changed($deleted, [$view]);

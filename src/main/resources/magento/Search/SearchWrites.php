@@ -5,12 +5,12 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\Search;
 
 use Closure;
+use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch as SearchAdapter;
 use Magento\Framework\Search\EngineResolverInterface;
 use ReflectionMethod;
 use RuntimeException;
-use Throwable;
 
 /**
  * Turns a write that the search engine rejects into an error. Magento ignores the result of each document, and would
@@ -39,19 +39,22 @@ final class SearchWrites
     /** Does the same, and returns null if the check is inactive. */
     public static function checkedClient(Shop $shop): ?self
     {
-        try {
-            $engine = (string) $shop->objects->get(EngineResolverInterface::class)->getCurrentSearchEngine();
-            $adapter = preg_match(self::ENGINES, $engine) ? $shop->objects->get(SearchAdapter::class) : null;
-        } catch (Throwable) {
-            return null; // If Magento cannot create its adapter, the search indexer fails too.
-        }
+        return Hooks::attempt('check of search writes', fn (): ?self => self::install($shop));
+    }
+
+    private static function install(Shop $shop): ?self
+    {
+        $engine = (string) $shop->objects->get(EngineResolverInterface::class)->getCurrentSearchEngine();
+        $adapter = preg_match(self::ENGINES, $engine) ? $shop->objects->get(SearchAdapter::class) : null;
         if (!$adapter instanceof SearchAdapter) {
             return null;
         }
-        $rejected = new RejectedProducts($shop);
-        $wrap = fn (object $client): self => $client instanceof self ? $client : new self($client, $rejected);
-        $checked = Closure::bind(fn () => $this->client = $wrap($this->client), $adapter, SearchAdapter::class)();
-        return $checked->library() === null ? null : $checked;
+        $client = Closure::bind(fn () => $this->client, $adapter, SearchAdapter::class)();
+        $checked = $client instanceof self ? $client : new self($client, new RejectedProducts($shop));
+        // This may throw, and must leave Magento's client in place if it does.
+        $library = $checked->library();
+        Closure::bind(fn () => $this->client = $checked, $adapter, SearchAdapter::class)();
+        return $library === null ? null : $checked;
     }
 
     /**

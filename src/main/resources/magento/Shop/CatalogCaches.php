@@ -39,12 +39,14 @@ final class CatalogCaches
     public static function clear(ObjectManagerInterface $objects): void
     {
         // Asking the object manager for a class would create it, even if its module is disabled.
-        $existing = (fn (): array => $this->_sharedInstances)->call($objects);
+        $shared = fn (): array => $this->_sharedInstances;
+        $existing = Hooks::attempt('clearing of caches', fn (): array => $shared->call($objects)) ?? [];
         foreach (self::CACHES as $class => $names) {
             foreach (array_filter($existing, fn (mixed $object): bool => $object instanceof $class) as $cache) {
                 foreach (array_filter($names, fn (string $name): bool => property_exists($class, $name)) as $name) {
                     $property = new ReflectionProperty($class, $name);
-                    $property->setValue($cache, $property->getDefaultValue() ?? []);
+                    $empty = $property->getDefaultValue() ?? [];
+                    Hooks::attempt("clearing of $class", fn () => $property->setValue($cache, $empty));
                 }
             }
         }

@@ -20,6 +20,7 @@ final class Database
 
     private ResourceConnection $resource;
     private FlagManager $flags;
+    private ?bool $hasMd5 = null;
 
     public function __construct(ObjectManagerInterface $objects)
     {
@@ -98,6 +99,18 @@ final class Database
         return $this->resource->getConnection()->isTableExists($this->tableName($table));
     }
 
+    /** An SQL expression for a 32-bit checksum. It keeps MD5 where possible, because stored checksums have used it. */
+    public function checksum(string $text): string
+    {
+        try {
+            $this->hasMd5 ??= $this->value("SELECT MD5('')", []) !== '';
+        } catch (Exception $error) {
+            // MySQL 9.6 takes it for a stored function that is missing (1305), or that the user may not run (1370).
+            $this->hasMd5 = preg_match('/\b(1305|1370)\b/', $error->getMessage()) ? false : throw $error;
+        }
+        return $this->hasMd5 ? "CRC32(MD5($text))" : "CRC32(SHA2($text, 256))";
+    }
+
     /** Ends a transaction that a failed job left open. It would otherwise swallow all later writes. */
     public function rollBack(): void
     {
@@ -122,6 +135,11 @@ final class Database
         } else {
             $this->flags->deleteFlag(self::FLAG_PREFIX . $name);
         }
+    }
+
+    public function forbidWrites(): void
+    {
+        $this->resource->getConnection()->query('SET SESSION TRANSACTION READ ONLY');
     }
 
     /** MySQL lets an account with CONNECTION_ADMIN or SUPER write to a demoted primary, which breaks replication. */

@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\View;
 
+use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\RunState;
 use Magento\Framework\Logger\Monolog;
@@ -26,12 +27,13 @@ final class LockWaits
     {
         $this->setTimeout(self::FULL_WAIT);
         // The catalog rule indexer logs the cause, and then throws an exception without it.
-        $shop->objects->get(Monolog::class)->pushProcessor(function (mixed $record): mixed {
+        $processor = function (mixed $record): mixed {
             if (preg_match(self::TIMEOUT, $record['message']) || preg_match(self::DEADLOCK, $record['message'])) {
                 $this->logged = $record['message'];
             }
             return $record;
-        });
+        };
+        Hooks::attempt('log of lock waits', fn () => $shop->objects->get(Monolog::class)->pushProcessor($processor));
     }
 
     /** Runs one attempt at a view. */
@@ -62,6 +64,11 @@ final class LockWaits
     public function isDeadlock(Throwable $error): bool
     {
         return $this->matches(self::DEADLOCK, $error);
+    }
+
+    public function isConflict(Throwable $error): bool
+    {
+        return $this->isTimeout($error) || $this->isDeadlock($error);
     }
 
     private function setTimeout(int $seconds): void

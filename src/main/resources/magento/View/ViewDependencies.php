@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\View;
 
+use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Catalog\Salability;
@@ -11,10 +12,12 @@ use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Repair\CategoryMoves;
+use IndexerCoordinator\Cron\Repair\Repair;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Repair\ViewRepairs;
 use IndexerCoordinator\Cron\Search\SearchDocuments;
 use IndexerCoordinator\Cron\Shop\Shop;
+use RuntimeException;
 
 /**
  * Queues entities again for views that indexed them from outdated data. Magento's cron leaves them stale.
@@ -38,7 +41,7 @@ final class ViewDependencies
     /** The head of the search changelog before this process first compared documents. */
     private ?int $comparedAt = null;
 
-    public function __construct(private Shop $shop, private Views $views)
+    public function __construct(private Shop $shop, private Views $views, private OptionalRepairs $repairs)
     {
         $this->products = new Products($shop->database);
         $this->moves = new CategoryMoves($shop->database);
@@ -58,15 +61,42 @@ final class ViewDependencies
             $queue->requeue(Ids::common($entities, $queue->log->newest($this->comparedAt, shopOnly: true)));
         }
         $products = $this->products->of($queue->id, $entities);
-        (new ViewRepairs($this->shop, $this->views))->after($queue, $products);
-        $stale = $this->staleAfter($queue->id, $products);
+        $attempt = fn (Repair $repair): array => $this->repairs->attempt($queue->id, $repair, $products);
+        $stale = array_merge(...array_map($attempt, $this->repairsAfter($queue)));
         $changed = $queue->id === Products::CATEGORY_TREE ? $this->moves->moved($products) : $products;
-        foreach (array_diff_key($this->views->queues, array_flip($except)) as $id => $dependent) {
-            // A view without a changelog reports its own failure.
-            if (in_array($queue->id, $this->views->sourcesOf($id), true) && $dependent->log->exists()) {
-                $this->requeue($dependent, $products, [...$stale, ...$this->missed($id, $queue->id, $changed)]);
-            }
+        foreach (array_diff_key($this->dependentsOf($queue->id), array_flip($except)) as $id => $dependent) {
+            $this->requeue($dependent, $products, [...$stale, ...$this->missed($id, $queue->id, $changed)]);
         }
+    }
+
+    /** @param list<int> $products those for which the repair was skipped */
+    public function repeatRepair(string $view, string $name, array $products): void
+    {
+        $queue = $this->views->queues[$view] ?? throw new RuntimeException("$view is not updated by schedule.");
+        $stale = (array_column($this->repairsAfter($queue), 'work', 'name')[$name])($products);
+        foreach ($stale ? $this->dependentsOf($view) : [] as $dependent) {
+            $this->requeue($dependent, [], $stale);
+        }
+    }
+
+    /** @return list<Repair> */
+    private function repairsAfter(ViewQueue $queue): array
+    {
+        $repairs = (new ViewRepairs($this->shop, $this->views))->after($queue);
+        if (in_array($queue->id, Views::STOCKS, true)) {
+            $stale = fn (array $products): array => $this->staleAfter($queue->id, $products);
+            $repairs[] = new Repair('stale prices and documents', Repair::OF_STOCK, $stale);
+        }
+        return $repairs;
+    }
+
+    /** @return array<string, ViewQueue> */
+    private function dependentsOf(string $view): array
+    {
+        // A view without a changelog reports its own failure.
+        $reads = fn (ViewQueue $dependent): bool => in_array($view, $this->views->sourcesOf($dependent->id), true)
+            && $dependent->log->exists();
+        return array_filter($this->views->queues, $reads);
     }
 
     /**
@@ -102,7 +132,7 @@ final class ViewDependencies
             $this->comparedAt ??= $search->log->head();
         }
         return [
-            ...(in_array($view, Views::STOCKS, true) ? (new Salability($this->shop))->mispriced($products) : []),
+            ...(new Salability($this->shop))->mispriced($products),
             // The saving process updates prices, rules and search, in this order. The document shows if it got there.
             ...($view === Products::INVENTORY ? (new SearchDocuments($this->shop))->outdated($products) : []),
         ];
@@ -114,7 +144,7 @@ final class ViewDependencies
         if ($queue->id === Products::CATEGORY_TREE) {
             $this->requeueAll($queue, $queue->unprocessed($version));
         } elseif ($queue->id === Products::RULE_DEFINITIONS && $queue->unprocessed($version)) {
-            RulePrices::ofView($this->shop)->distrustIfReplaced($queue->record->stamp);
+            $this->keepRulePrices(fn () => RulePrices::ofView($this->shop)->distrustIfReplaced($queue->record->stamp));
         }
     }
 
@@ -122,10 +152,16 @@ final class ViewDependencies
     public function beforeUpdate(ViewQueue $queue, int $from): void
     {
         if ($queue->id === Products::RULE_DEFINITIONS) {
-            RulePrices::ofView($this->shop)->remember();
+            $this->keepRulePrices(RulePrices::ofView($this->shop)->remember(...));
         } elseif ($queue->id === Products::CATEGORY_TREE) {
             $this->moves->remember($this->products->of($queue->id, $queue->log->entities($from)));
         }
+    }
+
+    private function keepRulePrices(Closure $work): void
+    {
+        $repair = new Repair('earlier rule prices', Repair::OF_PRICES, $work);
+        $this->repairs->attempt(Products::RULE_DEFINITIONS, $repair, products: null);
     }
 
     /**

@@ -14,6 +14,7 @@ use IndexerCoordinator\Cron\Purge\PredictedTags;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Search\CategoryNames;
 use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\Slices;
 use Throwable;
@@ -93,10 +94,10 @@ final class ViewUpdater
         $started = microtime(true);
         // Other views can write to the search index too.
         if (SearchWrites::check($this->shop) && $queue->id === Views::SEARCH) {
-            CategoryNames::install($this->shop);
+            Hooks::attempt('batched category names', fn () => CategoryNames::install($this->shop));
         }
         if ($queue->id === Views::RULES) {
-            RuleGroupRefill::install($this->shop);
+            Hooks::attempt('postponed rule groups', fn () => RuleGroupRefill::install($this->shop));
         }
         $this->dependencies->beforeUpdate($queue, $from);
         $predicted = (new PredictedTags($this->shop->database))->of($queue, $from, $slice?->entities);

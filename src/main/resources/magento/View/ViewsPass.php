@@ -12,6 +12,7 @@ use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
+use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\RunState;
@@ -39,6 +40,7 @@ final class ViewsPass
     private ViewDependencies $dependencies;
     private PurgeJournal $journal;
     private LockWaits $waits;
+    private OptionalRepairs $repairs;
 
     /** @param bool $scheduled false for the frequent runs that magento.watch triggers */
     public function __construct(private Shop $shop, private RunState $state, private bool $scheduled)
@@ -46,7 +48,8 @@ final class ViewsPass
         $this->waits = new LockWaits($shop, $state);
         $this->journal = new PurgeJournal($shop);
         $this->views = new Views($shop, SelectedViews::install($shop));
-        $this->dependencies = new ViewDependencies($shop, $this->views);
+        $this->repairs = new OptionalRepairs($shop, $this->waits);
+        $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs);
         if ($state->startedAt === null) {
             $state->startedAt = $shop->now();
             $state->scheduledAt = $scheduled ? null : $state->startedAt;
@@ -95,6 +98,7 @@ final class ViewsPass
         $this->state->blocked = [];
         $this->state->lockTimedOut = false;
         $this->step('shop report', (new ShopReport($this->shop))->publish(...));
+        $this->repairs->repeat($this->dependencies->repeatRepair(...));
         foreach ((new UnloggedChanges($this->shop, $this->views))->searches() as $name => $search) {
             $this->step($name, $search);
         }
@@ -115,8 +119,8 @@ final class ViewsPass
     private function updateViews(BacklogLimits $limits): Slices
     {
         // After the report, which would take our walkers for those of an extension.
-        CompleteBatches::install($this->shop);
-        ChangelogWalk::install($this->shop);
+        $this->step('complete batches', fn () => CompleteBatches::install($this->shop));
+        Hooks::attempt('changelog walk', fn () => ChangelogWalk::install($this->shop));
         $state = $this->state;
         $queues = $state->only === null
             ? array_diff_key($this->views->queues, $this->postponed())
@@ -176,7 +180,7 @@ final class ViewsPass
             $this->waits->limit(null, fn () => RuleGroupRefill::performIfDue($this->shop));
         } catch (Throwable $error) {
             // The refill stays due, and a lock conflict passes by itself.
-            if (!$this->waits->isTimeout($error) && !$this->waits->isDeadlock($error)) {
+            if (!$this->waits->isConflict($error)) {
                 throw $error;
             }
             echo "rule groups: postponed to the next scheduled run, because another transaction holds a lock\n";
@@ -231,7 +235,7 @@ final class ViewsPass
         foreach ($this->state->slices > 0 ? $this->state->failed : [] as $step) {
             echo "$step: error: failed earlier in this run\n";
         }
-        $overdue = false;
+        $overdue = $this->repairs->report();
         foreach ($this->postponed() as $id => $queue) {
             $seconds = $this->shop->now() - $queue->record->postponedSince;
             $minutes = intdiv($seconds, 60);

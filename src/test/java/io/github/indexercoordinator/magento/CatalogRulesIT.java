@@ -52,6 +52,31 @@ final class CatalogRulesIT extends PhpScriptFixture {
     }
 
     @Test
+    void serverWithoutMd5FindsTheSameDifferences() throws Exception {
+        shop.set("without-md5", "on");
+        shop.change(RULE, 4);
+        PhpRun php = holdAt(RULE, PhpScript.UPDATE_VIEWS);
+        applyRules();
+        release(php);
+
+        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(2, 3, 6);
+    }
+
+    @Test
+    void databaseUpgradeThatRemovesMd5LosesNoStoredDifference() throws Exception {
+        shop.change(RULE, 4);
+        shop.set("fault-" + RULE, "kill");
+        run(KILLED, PhpScript.UPDATE_VIEWS);
+        applyRules();
+        shop.set("without-md5", "on");
+
+        scheduledRun();
+        scheduledRun();
+
+        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 2, 3, 4, 6);
+    }
+
+    @Test
     void updateThatChangesNoPriceRepricesNothing() throws Exception {
         shop.change(RULE, 4);
         scheduledRun();

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 final class ViewTracker implements RunPlan {
     private static final Pattern PROGRESS =
             Pattern.compile("([\\w.-]+): (?:(updating)|(\\d+ changes? indexed in .*)|skipped by Magento .*)");
-    /** Printed after the purge, by a run that fails only because of a postponed view. */
+    /** Printed after the purge, by a run that fails only because of a postponed view or a skipped repair. */
     private static final Pattern OVERDUE =
-            Pattern.compile("[\\w.-]+: error: (not updated|postponed by lock waits) for \\d+ min.*");
+            Pattern.compile("[\\w. -]+: error: ((not updated|postponed by lock waits) for \\d+ min|skipped repair;).*");
 
-    private static final Pattern POSTPONED = Pattern.compile("([\\w.-]+): postponed to the next scheduled run.*");
+    private static final Pattern POSTPONED = Pattern.compile("([\\w.-]+): (postponed to the next scheduled run|waiting for ).*");
 
     private final RunPlan plan;
     private final RunStart run;

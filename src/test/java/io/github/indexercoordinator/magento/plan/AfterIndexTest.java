@@ -231,6 +231,27 @@ final class AfterIndexTest {
         assertThat(warmRuns()).isOne();
     }
 
+    @Test
+    void viewThatWaitsForTheCatalogIsFollowedOnceItHasCaughtUp() throws Exception {
+        fleet.start(JOBS, "web1");
+        String waiting = "price_view: waiting for inventory";
+
+        finish(begin("web1", CRON, "schedule"), 0, PRICE_UPDATED, waiting);
+        assertThat(warmRuns()).isZero();
+
+        finish(begin("web1", CRON, "schedule"), 0, waiting, PRICE_UPDATED);
+        assertThat(warmRuns()).isOne();
+    }
+
+    @Test
+    void skippedRepairDoesNotHoldBackTheDependent() throws Exception {
+        fleet.start(JOBS, "web1");
+
+        finish(begin("web1", CRON, "schedule"), 1, PRICE_UPDATED, "saved stock of inventory: error: skipped repair; run");
+
+        assertThat(warmRuns()).isOne();
+    }
+
     private Command begin(String node, String job, String source) {
         int runs = fleet.runs().size();
         fleet.job(node, job).trigger(new Trigger(job, Optional.of("t" + runs), source), decision -> {});
