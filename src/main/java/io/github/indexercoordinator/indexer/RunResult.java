@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -43,6 +44,11 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
                 .orElse(error);
     }
 
+    /** A failure even with exit code 0, which may be a wrapper's. */
+    static RunResult failed(int exitCode) {
+        return of(exitCode, List.of());
+    }
+
     /** Exit code 0 is success. */
     public static RunResult of(int exitCode) {
         return of(exitCode, List.of(0));
@@ -51,6 +57,10 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
     /** The result of a command that is judged by its exit code alone. */
     static RunResult of(int exitCode, List<Integer> successCodes) {
         return new RunResult(exitCode, successCodes.contains(exitCode), Optional.empty(), List.of());
+    }
+
+    public RunResult withRepaired(Collection<String> indexers) {
+        return new RunResult(exitCode, succeeded, detail, List.copyOf(indexers));
     }
 
     /** The detail may quote an error that the command stored in Magento's database. */

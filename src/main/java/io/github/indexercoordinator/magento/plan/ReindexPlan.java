@@ -224,12 +224,18 @@ final class ReindexPlan implements RunPlan {
     }
 
     private Future<Next> passEnded(int exitCode) {
-        // A deployment waits for the whole rebuild, so the run does not yield between two indexes.
         return passes.ended(exitCode, words())
-                .compose(found -> found.map(next ->
-                                next instanceof Next.Command pass ? new Next.Command(pass.words(), pass.delay()) : next)
+                .compose(found -> found.map(this::afterPass)
                         .map(Future::succeededFuture)
                         .orElseGet(() -> cronJobEnded(exitCode)));
+    }
+
+    private Next afterPass(Next next) {
+        if (next instanceof Next.Done failed) {
+            return new Next.Done(failed.result().withRepaired(repaired));
+        }
+        // A deployment waits for the whole rebuild, so the run does not yield between two indexes.
+        return next instanceof Next.Command pass ? new Next.Command(pass.words(), pass.delay()) : next;
     }
 
     private Future<Next> cronJobEnded(int exitCode) {

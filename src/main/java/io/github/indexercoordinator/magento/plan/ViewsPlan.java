@@ -113,7 +113,9 @@ final class ViewsPlan implements RunPlan {
         }
         return signs.all().contains(OutputSigns.Sign.CRON_DISABLED)
                 ? Future.succeededFuture(done(exitCode))
-                : passes.ended(exitCode, command()).map(next -> next.orElseGet(() -> done(exitCode)));
+                : passes.ended(exitCode, command())
+                        .map(found -> found.map(next -> next instanceof Next.Done failed ? done(failed.result()) : next)
+                                .orElseGet(() -> done(exitCode)));
     }
 
     private Next done(int exitCode) {
@@ -121,10 +123,13 @@ final class ViewsPlan implements RunPlan {
         if (verdict == Verdict.SUCCEEDED && states.equals(IndexerStates.UNKNOWN)) {
             verdict = Verdict.NO_DATABASE;
         }
+        return done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.of()));
+    }
+
+    private Next done(RunResult result) {
         if (!viewsOnly) {
             reported.run();
         }
-        return new Next.Done(
-                new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.copyOf(repaired)));
+        return new Next.Done(result.withRepaired(repaired));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlan.Next;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.indexer.RunStart;
@@ -312,6 +313,22 @@ final class ReindexPlanTest {
         assertEquals(
                 new Next.Done(new RunResult(137, false, Optional.empty(), List.of("grid", "stock"))),
                 plan.ended(137).result());
+    }
+
+    @Test
+    void runWhosePassDoesNotReportStillListsItsRepairs() {
+        views.put("price", new IndexerState("working", "2026-11-30 09:59:00"));
+        states.putAll(views);
+        cronInterpreter = Optional.of(List.of("php"));
+        RunPlan update = new ViewsPlan(run(killed()), List.of("php"), Set.of("price"), Map.of(), new Shop(), () -> {});
+
+        assertThat(List.of(update, plan(killed()))).allSatisfy(plan -> {
+            assertThat(words(plan.begin().result())).startsWith("php");
+            RunResult result = ((Next.Done) plan.ended(75).result()).result();
+
+            assertThat(result.detail().orElseThrow()).contains("did not report");
+            assertThat(result.repaired()).containsExactly("price");
+        });
     }
 
     @Test
