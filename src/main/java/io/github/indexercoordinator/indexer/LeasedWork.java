@@ -66,6 +66,9 @@ final class LeasedWork implements Lease.Listener {
     private boolean mayHaveLeftStatements;
     private boolean mustExit;
 
+    /** Whether the last process that exited had no chance to wait for its statements. */
+    private boolean cutOff;
+
     /** Starts a process that may run for the given term. */
     @FunctionalInterface
     interface Starter {
@@ -156,16 +159,18 @@ final class LeasedWork implements Lease.Listener {
     private void exited(Ending ending) {
         killedChildren |= ending.killedChildren();
         mayHaveLeftStatements |= !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNALS;
+        cutOff = false;
         if (!ending.byItself() || RunResult.of(ending.exitCode()).signal().isPresent()) {
-            connections.markCutOff();
+            markCutOff();
         }
         if (!ending.byItself() && !stopping && remaining().compareTo(lockTerms.stopTime()) <= 0) {
             lost(Lease.Loss.EXPIRED); // this process was paused, so the guard noticed first
         }
     }
 
-    /** Declares that a process may have been killed, although its exit code does not show that. */
+    /** Declares that the last process may have been killed, even if its exit code does not show that. */
     void markCutOff() {
+        cutOff = true;
         mayHaveLeftStatements = true;
         connections.markCutOff();
     }
@@ -178,23 +183,26 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /**
-     * Kills the statements of the processes that have exited, while the lease is renewed for a further process. Returns
+     * Kills the statements of a process that was cut off, while the lease is renewed for a further process. Returns
      * whether they are confirmed to be gone; otherwise {@link #finish} deals with them. Never fails.
      */
     Future<Boolean> endStatements() {
-        return endStatements(host.clock().now().plus(ROLLBACK_PATIENCE));
+        if (!cutOff || connections.isEmpty()) {
+            return Future.succeededFuture(true);
+        }
+        return endStatements(
+                new OrphanedSessions(host, connections), host.clock().now().plus(ROLLBACK_PATIENCE));
     }
 
-    private Future<Boolean> endStatements(Duration deadline) {
-        return host.onContext(connections.killSessions())
-                .compose(gone -> {
-                    if (gone || stopping || host.clock().now().compareTo(deadline) >= 0) {
-                        return Future.succeededFuture(gone);
-                    }
-                    return Future.<Void>future(due -> host.timers().after(ROLLBACK_POLL_INTERVAL, due::complete))
-                            .compose(due -> endStatements(deadline));
-                })
-                .otherwise(false);
+    private Future<Boolean> endStatements(OrphanedSessions sessions, Duration deadline) {
+        return sessions.kill().compose(answered -> {
+            boolean decided = sessions.haveEnded() || sessions.whyFutile().isPresent();
+            if (decided || stopping || host.clock().now().compareTo(deadline) >= 0) {
+                return Future.succeededFuture(sessions.haveEnded());
+            }
+            return Future.<Void>future(due -> host.timers().after(ROLLBACK_POLL_INTERVAL, due::complete))
+                    .compose(due -> endStatements(sessions, deadline));
+        });
     }
 
     /** Stops the running process, if there is one. */

@@ -246,6 +246,7 @@ final class Run implements Lease.Listener {
     }
 
     private Future<Optional<RunPlan.Next>> launch(List<String> words) {
+        awaitsReport = false;
         return work.launch(term -> track(resources.launcher().launchInBackground(command(words), term, output)))
                 .compose(this::exited);
     }
@@ -327,7 +328,9 @@ final class Run implements Lease.Listener {
             resources.outputs().markPartial(id, OUTPUT_CUT);
         }
         if (stopOutcome == null && ending.byItself()) {
-            return host.onContext(plan.ended(ending.exitCode())).compose(this::afterStatements);
+            return host.onContext(plan.ended(ending.exitCode()))
+                    .compose(next -> afterStatements(next, ending.exitCode()))
+                    .map(Optional::of);
         }
         if (stopOutcome == null) { // no stop was requested and the lease is intact, so the guard has died
             guardFailed = true;
@@ -336,13 +339,12 @@ final class Run implements Lease.Listener {
         return Future.succeededFuture(Optional.empty());
     }
 
-    /** A statement of a killed command must not overlap the next command. Empty if the run has to fail instead. */
-    private Future<Optional<RunPlan.Next>> afterStatements(RunPlan.Next next) {
-        if (next instanceof RunPlan.Next.Done
-                || result.flatMap(RunResult::signal).isEmpty()) {
-            return Future.succeededFuture(Optional.of(next));
+    /** A statement of a killed command must not overlap the next step. If it might, the run fails instead. */
+    private Future<RunPlan.Next> afterStatements(RunPlan.Next next, int exitCode) {
+        if (next instanceof RunPlan.Next.Done) {
+            return Future.succeededFuture(next);
         }
-        return work.endStatements().map(ended -> ended ? Optional.of(next) : Optional.empty());
+        return work.endStatements().map(ended -> ended ? next : new RunPlan.Next.Done(RunResult.failed(exitCode)));
     }
 
     @Override

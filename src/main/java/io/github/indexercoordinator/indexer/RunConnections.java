@@ -108,27 +108,6 @@ public final class RunConnections {
                 .mapEmpty();
     }
 
-    /**
-     * Kills the sessions of a command that has exited, and returns on any thread whether none was left. Fails if they
-     * cannot be identified.
-     */
-    Future<Boolean> killSessions() {
-        if (isEmpty()) {
-            return Future.succeededFuture(true);
-        }
-        DatabaseSessions server = database.orElseThrow();
-        Future<Optional<Set<Session>>> closed = unidentified.isEmpty()
-                ? Future.succeededFuture(Optional.of(Set.of()))
-                : server.identifyClosed(unidentified());
-        return closed.compose(found -> {
-            if (found.isEmpty()) {
-                return Future.failedFuture(DatabaseSessions.UNIDENTIFIABLE);
-            }
-            remember(found.get());
-            return server.kill(sessions()).map(remaining -> remaining.sessions().isEmpty() && !incomplete);
-        });
-    }
-
     /** Declares that the command had no chance to wait for its statements. */
     void markCutOff() {
         cutOff = true;

@@ -1,22 +1,17 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.event.LogLine;
-import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.MaintenanceWait;
 import io.github.indexercoordinator.lock.OwnerToken;
-import io.github.indexercoordinator.store.link.DatabaseSessions;
-import io.github.indexercoordinator.store.link.DatabaseSessions.Remaining;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -38,24 +33,14 @@ final class StatementWait {
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final String EXITING = "its holder is exiting before its statements have ended";
-    private static final String UNSCANNED = "its connections could not be read before it was stopped";
-    private static final String REFUSED = "the MySQL user lacks the privileges to kill its statements";
 
     private final WorkHost host;
-    private final DatabaseSessions database;
     private final Lease lease;
     private final String lock;
     private final LastRun run;
-    private final RunConnections connections;
-    private final Set<Session> sessions;
-    private final Set<TcpConnection> unidentified;
+    private final OrphanedSessions sessions;
     private final Promise<Void> done = Promise.promise();
 
-    /** As of the database's last answer. */
-    private Optional<Session> inMaintenance = Optional.empty();
-
-    private Set<Session> refused = Set.of();
-    private Optional<String> whyUnidentifiable = Optional.empty();
     private boolean attempted;
     private boolean abandoned;
     private boolean maintenanceLogged;
@@ -68,11 +53,7 @@ final class StatementWait {
         this.lease = lease;
         this.lock = lock;
         this.run = run;
-        this.connections = connections;
-        database = host.database().orElseThrow();
-        // In this order, a connection that is being identified appears in at least one of the two.
-        unidentified = new HashSet<>(connections.unidentified());
-        sessions = new HashSet<>(connections.sessions());
+        sessions = new OrphanedSessions(host, connections);
         nextLockCheck = host.clock().now().plus(SLOW_POLL_INTERVAL);
     }
 
@@ -97,54 +78,18 @@ final class StatementWait {
     }
 
     private void poll() {
-        Future.succeededFuture()
-                .compose(now -> identify())
-                .compose(identified -> kill())
+        sessions.kill()
+                .andThen(answered -> {
+                    if (Boolean.TRUE.equals(answered.result())) {
+                        renewDuringMaintenance();
+                    }
+                })
                 .compose(killed -> wasFreed())
                 .onComplete(freed -> pollAgainOrEnd(Boolean.TRUE.equals(freed.result())));
     }
 
-    private Future<?> identify() {
-        if (unidentified.isEmpty() || whyUnidentifiable.isPresent()) {
-            return Future.succeededFuture();
-        }
-        return host.onContext(database.identifyClosed(Set.copyOf(unidentified)))
-                .andThen(found -> {
-                    if (found.succeeded()) {
-                        identified(found.result());
-                    } else if (DatabaseSessions.isRefusal(found.cause())) {
-                        whyUnidentifiable = Optional.of(REFUSED);
-                    }
-                })
-                .otherwiseEmpty();
-    }
-
-    private void identified(Optional<Set<Session>> found) {
-        if (found.isEmpty() && connections.wereCutOff()) {
-            whyUnidentifiable = Optional.of(DatabaseSessions.UNIDENTIFIABLE);
-        } else {
-            found.ifPresent(sessions::addAll);
-            unidentified.clear();
-        }
-    }
-
-    private Future<?> kill() {
-        if (sessions.isEmpty()) {
-            return Future.succeededFuture();
-        }
-        return host.onContext(database.kill(Set.copyOf(sessions)))
-                .andThen(remaining -> {
-                    if (remaining.succeeded()) {
-                        killed(remaining.result());
-                    }
-                })
-                .otherwiseEmpty();
-    }
-
-    private void killed(Remaining remaining) {
-        sessions.retainAll(remaining.sessions());
-        refused = remaining.refused();
-        inMaintenance = remaining.inMaintenance();
+    private void renewDuringMaintenance() {
+        Optional<Session> inMaintenance = sessions.inMaintenance();
         if (inMaintenance.isEmpty() || renewalEnded) {
             lease.stop();
             return;
@@ -160,13 +105,9 @@ final class StatementWait {
         lease.resume(ledger -> MaintenanceWait.record(ledger, run, session));
     }
 
-    private boolean sessionsAreGone() {
-        return sessions.isEmpty() && unidentified.isEmpty();
-    }
-
     private Future<Boolean> wasFreed() {
         Duration now = host.clock().now();
-        if (sessionsAreGone() || now.compareTo(nextLockCheck) < 0) {
+        if (sessions.knownOnesAreGone() || now.compareTo(nextLockCheck) < 0) {
             return Future.succeededFuture(false);
         }
         nextLockCheck = now.plus(SLOW_POLL_INTERVAL);
@@ -186,12 +127,11 @@ final class StatementWait {
     private void pollAgainOrEnd(boolean freed) {
         attempted = true;
         boolean expired = host.clock().now().compareTo(lease.validUntil()) >= 0;
-        if (sessionsAreGone() && connections.areIncomplete()) {
-            leaveStatements(UNSCANNED);
-        } else if (sessionsAreGone()) {
+        Optional<String> whyFutile = sessions.whyFutile();
+        if (sessions.haveEnded()) {
             end();
-        } else if (isFutile()) {
-            leaveStatements(whyUnidentifiable.orElse(REFUSED));
+        } else if (whyFutile.isPresent()) {
+            leaveStatements(whyFutile.get());
         } else if (expired || freed) {
             describe(LogLine.at(LOG, Level.ERROR))
                     .log("the command's statements may still be running in the database; its lock "
@@ -200,19 +140,13 @@ final class StatementWait {
         } else if (abandoned) {
             leaveStatements(EXITING);
         } else {
-            boolean slow = whyUnidentifiable.isPresent() || inMaintenance.isPresent();
+            boolean slow =
+                    sessions.areUnidentifiable() || sessions.inMaintenance().isPresent();
             host.timers().after(slow ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::poll);
-            if (lease.isAboutToEnd() && (inMaintenance.isEmpty() || renewalEnded)) {
+            if (lease.isAboutToEnd() && (sessions.inMaintenance().isEmpty() || renewalEnded)) {
                 leaveStatements("its statements may outlast the lease");
             }
         }
-    }
-
-    /** Whether nothing is left to identify, to kill or to renew the lease for. */
-    private boolean isFutile() {
-        return (unidentified.isEmpty() || whyUnidentifiable.isPresent())
-                && refused.containsAll(sessions)
-                && inMaintenance.isEmpty();
     }
 
     private void end() {

@@ -223,6 +223,35 @@ final class RunPassesTest {
         assertThat(fleet.store().owner("views")).startsWith("web1");
     }
 
+    @Test
+    void refusedKillEndsTheRunAtOnce() throws Exception {
+        FakeSessions database = new FakeSessions();
+        database.refusesKills = true;
+
+        killFirstPass(database, 137);
+
+        assertThat(fleet.published("released", "outcome")).containsExactly("failed");
+        assertThat(fleet.store().owner("views")).startsWith("web1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void retryDoesNotOverlapACommandWhoseWrapperHidesTheSignal(int exitCode) throws Exception {
+        fleet.useDatabase(new FakeSessions());
+        fleet.start("jobs: { price: { command: [wrapper, 'indexer:reindex', price] } }", "web1");
+        fleet.trigger("web1", "price", "first");
+        Command rebuild = fleet.command(0);
+        rebuild.connect(3306);
+        rebuild.print(RunPlan.CONNECTED);
+        rebuild.print("Product Price index is locked by another reindex process. Skipping.");
+
+        rebuild.exit(exitCode);
+        fleet.advanceSeconds(120);
+
+        assertThat(fleet.runs()).hasSize(1);
+        assertThat(fleet.published("released", "outcome")).containsExactly("failed");
+    }
+
     /** The pass dies before the first heartbeat. */
     private void killFirstPass(FakeSessions database, int exitCode) throws Exception {
         fleet.useDatabase(database);
