@@ -81,6 +81,11 @@ public record Installation(
         boolean usesSocket() {
             return host.startsWith("/");
         }
+
+        /** Unlike the node, PHP takes {@code localhost} for its default socket, even with a port. */
+        boolean phpUsesSocket() {
+            return usesSocket() || host.matches("(?i)localhost(:.*)?");
+        }
     }
 
     /**

@@ -65,6 +65,7 @@ final class LeasedWork implements Lease.Listener {
     private boolean killedChildren;
     private boolean mayHaveLeftStatements;
     private boolean mustExit;
+    private boolean usesDatabaseSocket;
 
     /** Whether the last process that exited had no chance to wait for its statements. */
     private boolean cutOff;
@@ -118,6 +119,11 @@ final class LeasedWork implements Lease.Listener {
         return killedChildren;
     }
 
+    /** Declares that the processes connect through a Unix socket, so that seeing no session proves nothing. */
+    void expectDatabaseSocket() {
+        usesDatabaseSocket = true;
+    }
+
     /** Declares that the work is already running, before {@link #launch} attaches to it. */
     void markRunning() {
         mayBeRunning = true;
@@ -159,6 +165,9 @@ final class LeasedWork implements Lease.Listener {
     private void exited(Ending ending) {
         killedChildren |= ending.killedChildren();
         mayHaveLeftStatements |= !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNALS;
+        if (usesDatabaseSocket && ending.killedChildren()) {
+            connections.markCutOffOverSocket();
+        }
         cutOff = false;
         if (!ending.byItself() || RunResult.of(ending.exitCode()).signal().isPresent()) {
             markCutOff();
@@ -173,6 +182,9 @@ final class LeasedWork implements Lease.Listener {
         cutOff = true;
         mayHaveLeftStatements = true;
         connections.markCutOff();
+        if (usesDatabaseSocket) {
+            connections.markCutOffOverSocket();
+        }
     }
 
     /** Records the database connections of the running process, if there is one. */

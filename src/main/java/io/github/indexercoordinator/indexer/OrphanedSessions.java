@@ -14,6 +14,8 @@ import java.util.Set;
  */
 final class OrphanedSessions {
     private static final String UNSCANNED = "its connections could not be read before it was stopped";
+    private static final String HIDDEN =
+            "this node cannot see statements that were sent through a Unix socket; run doctor for the remedy";
     private static final String REFUSED = "the MySQL user lacks the privileges to kill its statements";
 
     private final WorkHost host;
@@ -100,6 +102,9 @@ final class OrphanedSessions {
 
     /** Why the end stays unconfirmed, once nothing is left to identify, to kill or to wait for. */
     Optional<String> whyFutile() {
+        if (knownOnesAreGone() && connections.areHidden()) {
+            return Optional.of(HIDDEN);
+        }
         if (knownOnesAreGone()) {
             return connections.areIncomplete() ? Optional.of(UNSCANNED) : Optional.empty();
         }

@@ -178,6 +178,9 @@ final class Run implements Lease.Listener {
     private Future<Void> begin() {
         if (settings.hasCommand()) {
             plan = resources.plans().of(start, settings);
+            if (resources.plans().usesDatabaseSocket(settings)) {
+                work.expectDatabaseSocket();
+            }
         }
         work.startRenewing();
         if (!settings.timeout().isZero()) {
@@ -228,6 +231,9 @@ final class Run implements Lease.Listener {
                     .compose(due -> command.progressSaved() ? progressSaved() : Future.succeededFuture())
                     .compose(decided ->
                             stopOutcome == null ? launch(command.words()) : Future.succeededFuture(Optional.empty()));
+        }
+        if (stopOutcome == null && step instanceof RunPlan.Next.Repair repair) {
+            return host.onContext(repair.action().get()).map(Optional::of);
         }
         if (stopOutcome == null && step instanceof RunPlan.Next.Done done) {
             result = Optional.of(done.result().masked(output::masked));

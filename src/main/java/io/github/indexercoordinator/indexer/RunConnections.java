@@ -37,6 +37,7 @@ public final class RunConnections {
 
     private volatile boolean cutOff;
     private volatile boolean incomplete;
+    private volatile boolean hidden;
 
     RunConnections(Optional<DatabaseSessions> database, Timers timers) {
         this.database = database;
@@ -113,6 +114,19 @@ public final class RunConnections {
         cutOff = true;
     }
 
+    /** Declares that a process was cut off whose job is configured to connect through a Unix socket. */
+    void markCutOffOverSocket() {
+        // The job's own variables may have selected TCP instead.
+        if (database.isPresent() && unidentified.isEmpty() && sessions.isEmpty()) {
+            hidden = true;
+        }
+    }
+
+    /** Whether a process may have left a session on a Unix socket. */
+    boolean areHidden() {
+        return hidden;
+    }
+
     /** Whether the command was stopped, or one of its processes was interrupted while the run was connected. */
     boolean wereCutOff() {
         return cutOff;
@@ -123,9 +137,9 @@ public final class RunConnections {
         return incomplete;
     }
 
-    /** Whether the command was never seen connected to the database, and no scan before an interrupt is missing. */
+    /** Whether the command was never seen connected to the database, and no session can have been missed. */
     boolean isEmpty() {
-        return unidentified.isEmpty() && sessions.isEmpty() && !incomplete;
+        return unidentified.isEmpty() && sessions.isEmpty() && !incomplete && !hidden;
     }
 
     /** The sessions that were identified while their connections were open. */

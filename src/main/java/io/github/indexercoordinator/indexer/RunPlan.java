@@ -3,6 +3,7 @@ package io.github.indexercoordinator.indexer;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Chooses the commands of one run, which execute in sequence under its lease, each under the guard. Methods may be
@@ -45,6 +46,9 @@ public interface RunPlan {
                 this(words, delay, false);
             }
         }
+
+        /** Repairs what a killed command has left, once its statements have ended, and returns the next step. */
+        record Repair(Supplier<Future<Next>> action) implements Next {}
 
         record Done(RunResult result) implements Next {}
     }

@@ -11,4 +11,9 @@ public interface RunPlans {
 
     /** The plan of a run. */
     RunPlan of(RunStart run, IndexerSettings settings);
+
+    /** Whether the job is known to reach the database through a Unix socket, where the node sees no sessions. */
+    default boolean usesDatabaseSocket(IndexerSettings settings) {
+        return false;
+    }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with {@code magento.indexCron}, on a shop whose database is on a Unix socket. */
+/** Nodes with {@code magento.indexCron}, on a shop whose database is on a Unix socket by default. */
 @Tag("slow")
 final class IndexCronIT {
     private static final String PRICE = "catalog_product_price";
@@ -208,11 +208,43 @@ final class IndexCronIT {
 
     @Test
     void killedViewWithADifferentNameIsRepaired() throws Exception {
+        shop.useTcp();
         shop.set("fault-grid_view", "kill");
         shop.change("grid_view", 7);
         JsonObject released = start("web1").events().first("released", CRON);
         assertThat(released.getJsonArray("repaired")).containsExactly("customer_grid");
         assertThat(shop.trace()).contains("purge grid_7");
+    }
+
+    @Test
+    void viewKilledOverASocketEndsTheRunAndKeepsItsMark() throws Exception {
+        shop.set("fault-grid_view", "kill");
+        shop.change("grid_view", 7);
+
+        JsonObject released = start("web1").events().first("released", CRON);
+
+        assertThat(released.getString("outcome")).isEqualTo("failed");
+        assertThat(workingViews()).containsExactly("grid_view");
+    }
+
+    private List<String> workingViews() throws Exception {
+        return shop.database().ask("SELECT view_id FROM m2_mview_state WHERE status = 'working'");
+    }
+
+    @Test
+    void doctorWarnsAboutTheSocketUntilItsRemedyIsApplied() throws Exception {
+        assertThat(doctor()).contains("Unix socket", "can overlap").doesNotContain("has the privileges to kill");
+
+        shop.useTcp();
+
+        assertThat(doctor()).contains("has the privileges to kill").doesNotContain("can overlap");
+    }
+
+    private String doctor() throws Exception {
+        try (CoordinatorProcess doctor = command("", "doctor")) {
+            var unused = doctor.exitCode();
+            return doctor.out();
+        }
     }
 
     @Test

@@ -37,6 +37,13 @@ public record PhpShop(StandInShop database, Path root) {
         return shop;
     }
 
+    /** Makes a shop on the shared server connect over TCP, so that a node can see its sessions. */
+    public void useTcp() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        database.tell("CREATE USER IF NOT EXISTS shop@'127.0.0.1'; GRANT ALL ON * TO shop@'127.0.0.1'");
+        replace("app/etc/env.php", server.socket().toString(), "127.0.0.1:" + server.port());
+    }
+
     /** Adds the views of search, product rules and multi-source inventory. */
     public void addStorefront() throws Exception {
         database.tell(Files.readString(APPLICATION.resolve("storefront.sql")));

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.indexer.RunPlan;
@@ -58,6 +59,16 @@ public record MagentoPlans(
         return rebuildScope(run, settings, current, sources)
                 .<RunPlan>map(scope -> new RebuildTracker(plan, states, scope))
                 .orElse(plan);
+    }
+
+    @Override
+    public boolean usesDatabaseSocket(IndexerSettings settings) {
+        ShopJobs current = jobs.get();
+        return current.runsMagento(settings)
+                && current.configuration()
+                        .magento()
+                        .filter(MagentoSettings::databaseSocket)
+                        .isPresent();
     }
 
     /** Empty for a job that rebuilds no index. */

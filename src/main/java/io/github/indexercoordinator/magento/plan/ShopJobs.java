@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento.plan;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Deployment;
@@ -75,6 +76,15 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         return ReindexCommand.in(job.command())
                 .filter(command -> command.ids().contains(job.id()))
                 .isPresent();
+    }
+
+    /** Whether the job runs Magento's indexers or its cron, under any name. */
+    boolean runsMagento(IndexerSettings job) {
+        return configuration.isMagentoJob(job)
+                || job.updatesViews()
+                || job.runsExtensionJobs()
+                || IndexSources.runsIndexCronGroup(job)
+                || ReindexCommand.in(job.command()).isPresent();
     }
 
     /** The indexers that a job builds, or that its locks exclude. */

@@ -109,7 +109,8 @@ final class ViewsPlan implements RunPlan {
     public Future<Next> ended(int exitCode) {
         if (!again && RunResult.of(exitCode).signal().isPresent()) {
             again = true; // a price should not wait for the next minute as well
-            return next(new StaleMarkRule(true, run.before().info()), command("--after-crash"));
+            StaleMarkRule rule = new StaleMarkRule(true, run.before().info());
+            return Future.succeededFuture(new Next.Repair(() -> next(rule, command("--after-crash"))));
         }
         return signs.all().contains(OutputSigns.Sign.CRON_DISABLED)
                 ? Future.succeededFuture(done(exitCode))

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.host.Version;
@@ -187,10 +188,12 @@ public final class DoctorReading {
 
     private Future<@Nullable Void> mysql(MysqlLockStore store) {
         Instant asked = Instant.now();
+        boolean socket =
+                configuration.magento().filter(MagentoSettings::databaseSocket).isPresent();
         return MysqlServer.ask(store.link()).compose(server -> {
             clocks.put("mysql", ClockChecks.ahead(asked, server.now(), Instant.now()));
             return stores.sessions().orElseThrow().canIdentify().map(identifies -> {
-                findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento(), identifies));
+                findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento(), identifies, socket));
                 return null;
             });
         });

@@ -21,6 +21,14 @@ public final class MysqlChecks {
                     + " keeps its lock until the lease expires",
             "connect the node and its jobs directly to the server over TCP, if a statement can outlast lock.ttl");
 
+    private static final Finding SHOP_USES_SOCKET = Finding.warning(
+            MYSQL,
+            "Magento connects through a Unix socket, so the node cannot kill a stopped run's statements;"
+                    + " the run keeps its lock until the lease expires, and a longer statement can overlap the next run",
+            "check that Magento's MySQL account can log in over TCP (mysql -h 127.0.0.1 -u USER -p);"
+                    + " then set the database host in app/etc/env.php to 127.0.0.1 or 127.0.0.1:PORT,"
+                    + " remove any unix_socket, and restart the nodes");
+
     private MysqlChecks() {}
 
     /**
@@ -28,17 +36,22 @@ public final class MysqlChecks {
      *
      * @param sharesUser whether commands use it as the same user, who sees and may end all his own sessions
      * @param identifiesSessions whether this host can tell which sessions are a job's.
+     * @param shopUsesSocket whether Magento connects through a Unix socket
      */
-    public static List<Finding> of(MysqlServer facts, boolean sharesUser, boolean identifiesSessions) {
+    public static List<Finding> of(
+            MysqlServer facts, boolean sharesUser, boolean identifiesSessions, boolean shopUsesSocket) {
         List<Finding> findings = new ArrayList<>(List.of(
                 Finding.ok(MYSQL, facts.address() + " (" + facts.version() + ") is up and grants leases"),
                 durability(facts)));
         Finding privileges = sessions(facts, sharesUser);
-        if (identifiesSessions || privileges.grade() != Finding.Grade.OK) {
+        if ((identifiesSessions && !shopUsesSocket) || privileges.grade() != Finding.Grade.OK) {
             findings.add(privileges);
         }
         if (!identifiesSessions) {
             findings.add(UNIDENTIFIABLE_SESSIONS);
+        }
+        if (shopUsesSocket) {
+            findings.add(SHOP_USES_SOCKET);
         }
         return List.copyOf(findings);
     }

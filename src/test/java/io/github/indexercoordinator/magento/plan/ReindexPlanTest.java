@@ -308,7 +308,9 @@ final class ReindexPlanTest {
         ViewsPlan plan = new ViewsPlan(run(killed()), List.of("php"), Set.of("stock"), Map.of(), new Shop(), () -> {});
         assertThat(words(plan.begin().result())).startsWith("php", "--flag=pass_price");
         views.put("stock", new IndexerState("working", "2026-11-30 10:00:01"));
-        assertThat(words(plan.ended(137).result())).startsWith("php", "--after-crash");
+        Next.Repair repair = (Next.Repair) plan.ended(137).result();
+        assertEquals("working", Objects.requireNonNull(views.get("stock")).status());
+        assertThat(words(repair.action().get().result())).startsWith("php", "--after-crash");
         assertEquals("idle", Objects.requireNonNull(views.get("stock")).status());
         assertEquals(
                 new Next.Done(new RunResult(137, false, Optional.empty(), List.of("grid", "stock"))),

@@ -56,7 +56,8 @@ final class FleetChecksTest {
                 worst(MysqlChecks.of(
                         new MysqlServer("m:1", "11.8", Instant.EPOCH, flush, List.of(grant)),
                         sharesUser,
-                        /* identifiesSessions= */ true)));
+                        /* identifiesSessions= */ true,
+                        /* shopUsesSocket= */ false)));
     }
 
     @ParameterizedTest
@@ -71,14 +72,16 @@ final class FleetChecksTest {
         List<Finding> findings = MysqlChecks.of(
                 new MysqlServer("m:1", version, Instant.EPOCH, 1, grants),
                 /* sharesUser= */ false,
-                /* identifiesSessions= */ true);
+                /* identifiesSessions= */ true,
+                /* shopUsesSocket= */ false);
         assertEquals(named, findings.stream().anyMatch(finding -> finding.line().contains("SYSTEM_USER")));
     }
 
     @Test
     void behindAProxyThePrivilegesAreNotReported() {
         MysqlServer server = new MysqlServer("m:1", "11.8", Instant.EPOCH, 1, List.of());
-        List<Finding> findings = MysqlChecks.of(server, /* sharesUser= */ true, /* identifiesSessions= */ false);
+        List<Finding> findings = MysqlChecks.of(
+                server, /* sharesUser= */ true, /* identifiesSessions= */ false, /* shopUsesSocket= */ false);
         assertEquals(
                 0,
                 findings.stream()
