@@ -14,13 +14,17 @@ import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerMemory;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.lock.MeasuredDuration;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -267,6 +271,32 @@ final class LeasedWork implements Lease.Listener {
             statementWait.abandon();
         }
         return statementWait.start();
+    }
+
+    boolean wasCutOff() {
+        return cutOff;
+    }
+
+    /**
+     * Whether the work is confirmed to have ended, and its lock still keeps the next run out. Reads the stores, because
+     * an operator may have freed the lock. Call it after {@link #finish}. Never fails.
+     */
+    Future<Boolean> hasEndedUnderLock() {
+        if (mayBeRunning || (statementWait != null && !statementWait.haveStatementsEnded())) {
+            return Future.succeededFuture(false);
+        }
+        return host.onContext(new LockOperations(host.stores())
+                        .status(lockTerms.names().get(0)))
+                .map(status -> isOnlyHolder(status) && !remaining().isNegative())
+                .otherwise(false);
+    }
+
+    private boolean isOnlyHolder(LockStatus status) {
+        return status.holder().isPresent()
+                && status.holders().values().stream()
+                        .flatMap(Optional::stream)
+                        .allMatch(
+                                holder -> OwnerToken.runId(holder.ownerToken()).equals(run.id()));
     }
 
     /** Whether {@link #finish} has had to wait for statements. */

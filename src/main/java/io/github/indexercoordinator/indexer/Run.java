@@ -32,6 +32,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,8 @@ final class Run implements Lease.Listener {
     private static final String OUTPUT_CUT =
             "the output was not read to its end, because a process outside the run kept it open or the node was overloaded";
 
+    private static final Duration CLEANUP_PATIENCE = Duration.ofSeconds(3);
+
     private final RunStart start;
     private final String id;
     private final IndexerSettings settings;
@@ -61,6 +64,9 @@ final class Run implements Lease.Listener {
     private final LeasedWork work;
     private final RunOutput output;
     private final Duration startedAt;
+
+    /** The indexers that the plan's cleanup has repaired. Completes without any when the run stops waiting for it. */
+    private final Promise<List<String>> cleanup = Promise.promise();
 
     /** The default is for a handler job, which ignores {@code successCodes}. A command job replaces it. */
     private volatile RunPlan plan = RunPlan.of(List.of(), List.of(0));
@@ -135,6 +141,7 @@ final class Run implements Lease.Listener {
     }
 
     void abandonStatements() {
+        cleanup.tryComplete(List.of());
         work.abandonStatements();
     }
 
@@ -388,7 +395,8 @@ final class Run implements Lease.Listener {
         finished = true;
         timeout.cancel();
         return work.finish()
-                .compose(safe -> repeated ? Future.succeededFuture(indexes) : readIndexChanges())
+                .compose(safe -> !repeated && work.wasCutOff() ? cleanUp() : Future.succeededFuture())
+                .compose(cleaned -> repeated ? Future.succeededFuture(indexes) : readIndexChanges())
                 .compose(changes -> {
                     indexes = changes;
                     return release();
@@ -405,6 +413,7 @@ final class Run implements Lease.Listener {
             output.log(Level.ERROR)
                     .addKeyValue("reason", cause.getMessage())
                     .log(fault + "; its lock is left to expire");
+            logRemedy();
         }
         return work.abort(cause, () -> {
             if (cause instanceof CommandStartException failure) {
@@ -427,21 +436,47 @@ final class Run implements Lease.Listener {
         }
     }
 
-    /** A slow answer must leave time to release the locks before the lease expires. */
-    private Future<IndexChanges> readIndexChanges() {
-        Future<IndexChanges> asked = plan.indexChanges();
-        if (asked.succeeded()) {
-            return asked;
-        }
-        Promise<IndexChanges> answer = Promise.promise();
-        Duration maxWait =
-                work.remaining().isNegative() ? Duration.ZERO : work.remaining().dividedBy(2);
-        Timers.Timer limit = timers.after(maxWait, () -> answer.tryComplete(IndexChanges.NONE));
-        host.onContext(asked).onComplete(changes -> {
-            limit.cancel();
-            answer.tryComplete(changes.succeeded() ? changes.result() : IndexChanges.NONE);
+    private Future<Void> cleanUp() {
+        completeInTime(cleanup, plan.cleanUp(this::mayCleanUp), List.of(), CLEANUP_PATIENCE);
+        return cleanup.future().compose(repaired -> {
+            if (!repaired.isEmpty()) {
+                result = result.map(stopped -> stopped.withRepaired(repaired));
+            }
+            logRemedy();
+            return Future.succeededFuture();
         });
+    }
+
+    /** Called on any thread. What a crash has left waits for the next run, because a reset could repeat it at once. */
+    private Future<Boolean> mayCleanUp() {
+        return host.onContext(Future.succeededFuture())
+                .compose(now -> work.hasEndedUnderLock())
+                .map(safe -> safe && stopOutcome != null && !cleanup.future().isComplete());
+    }
+
+    private void logRemedy() {
+        plan.remedy().ifPresent(remedy -> output.log(Level.WARN).log(remedy));
+    }
+
+    private Future<IndexChanges> readIndexChanges() {
+        Promise<IndexChanges> answer = Promise.promise();
+        completeInTime(answer, plan.indexChanges(), IndexChanges.NONE, work.remaining());
         return answer.future();
+    }
+
+    /** A slow answer must leave time to release the locks before the lease expires. */
+    private <T> void completeInTime(Promise<T> answer, Future<T> asked, T fallback, Duration patience) {
+        if (asked.succeeded()) {
+            answer.tryComplete(asked.result());
+            return;
+        }
+        Duration maxWait = Collections.min(List.of(patience, work.remaining().dividedBy(2)));
+        Timers.Timer limit =
+                timers.after(maxWait.isNegative() ? Duration.ZERO : maxWait, () -> answer.tryComplete(fallback));
+        host.onContext(asked).onComplete(reply -> {
+            limit.cancel();
+            answer.tryComplete(reply.succeeded() ? reply.result() : fallback);
+        });
     }
 
     private Future<Void> release() {

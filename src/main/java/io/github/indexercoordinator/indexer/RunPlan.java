@@ -3,6 +3,7 @@ package io.github.indexercoordinator.indexer;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,22 @@ public interface RunPlan {
     /** Called once, when no command is alive any more. Unlike {@link #ended}, it also follows a stop or a timeout. */
     default Future<IndexChanges> indexChanges() {
         return Future.succeededFuture(IndexChanges.NONE);
+    }
+
+    /**
+     * Resets the state that the last command has left because it was stopped or killed, and returns the repaired
+     * indexers. The run waits only briefly for this.
+     *
+     * @param mayWrite ask it just before a write; true if the run was stopped, its processes and statements have ended,
+     *     and it still holds its lock
+     */
+    default Future<List<String>> cleanUp(Supplier<Future<Boolean>> mayWrite) {
+        return Future.succeededFuture(List.of());
+    }
+
+    /** Advice for the operator after a stop or a kill, unless {@link #cleanUp} has confirmed that nothing is left. */
+    default Optional<String> remedy() {
+        return Optional.empty();
     }
 
     /** A step of the plan. */

@@ -63,6 +63,10 @@ final class StatementWait {
         return done.future();
     }
 
+    boolean haveStatementsEnded() {
+        return sessions.haveEnded();
+    }
+
     /** The sessions are still killed, but the lease is not renewed again. */
     void leaseLost() {
         renewalEnded = true;

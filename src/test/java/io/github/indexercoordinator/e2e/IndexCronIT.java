@@ -3,11 +3,13 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.PhpShop;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.json.JsonArray;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with {@code magento.indexCron}, on a shop whose database is on a Unix socket by default. */
 @Tag("slow")
@@ -225,6 +229,106 @@ final class IndexCronIT {
 
         assertThat(released.getString("outcome")).isEqualTo("failed");
         assertThat(workingViews()).containsExactly("grid_view");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", command: [sh, wrapper, update-views.php]"})
+    void stopResetsOnlyTheInterruptedViewAndTheNextRunRecovers(String settings) throws Exception {
+        Files.writeString(shop.root().resolve("wrapper"), "php \"$@\" 2>&1 | cat >>var/log");
+        cronSettings = settings;
+        shop.useTcp();
+        Node node = startHeldUpdate();
+        markAsCronWould(PRICE);
+
+        stopNode(node);
+
+        assertThat(workingViews()).containsExactly(PRICE);
+        shop.set("release", "now");
+        JsonObject next = start("web2").events().first("released", CRON);
+        assertThat(next.getString("outcome")).isEqualTo("succeeded");
+        assertThat(shop.trace()).containsSubsequence("hold grid_view", "index grid_view 7", "purge grid_7");
+    }
+
+    @Test
+    void cancelResetsTheInterruptedView() throws Exception {
+        shop.useTcp();
+        Node node = startHeldUpdate();
+
+        node.intervene("POST", "/api/cancellations/" + CRON);
+
+        assertThat(node.events().first("released", CRON).getJsonArray("repaired"))
+                .containsExactly("customer_grid");
+    }
+
+    @Test
+    void journalOfAnEarlierRunIsNoReasonToResetAView() throws Exception {
+        shop.useTcp();
+        stopNode(startHeldUpdate());
+        assertThat(shop.database().ask("SELECT JSON_VALUE(flag_data, '$.view') FROM m2_flag"))
+                .contains("grid_view");
+        shop.set("fault-start", "hold");
+        Node node = start("web2");
+        awaitTrace("hold start");
+        markAsCronWould("grid_view");
+
+        stopNode(node);
+
+        assertThat(workingViews()).containsExactly("grid_view");
+    }
+
+    @Test
+    void viewThatHasAdvancedSinceTheJournalEntryIsNotReset() throws Exception {
+        shop.useTcp();
+        Node node = startHeldUpdate();
+        shop.database().tell("UPDATE m2_mview_state SET version_id = 1 WHERE view_id = 'grid_view'");
+
+        assertStopLogsRemedy(node, "customer_grid");
+
+        assertThat(workingViews()).containsExactly("grid_view");
+    }
+
+    @Test
+    void stopOverASocketKeepsTheMarkAndLogsTheRemedy() throws Exception {
+        assertStopLogsRemedy(startHeldUpdate(), "customer_grid");
+
+        assertThat(workingViews()).containsExactly("grid_view");
+    }
+
+    @Test
+    void stoppedRebuildLogsTheRemedy() throws Exception {
+        shop.useTcp();
+        shop.setStatus(PRICE, "invalid");
+        shop.set("fault-rebuild-" + PRICE, "hold");
+        Node node = start("web1");
+        awaitTrace("hold rebuild-" + PRICE);
+
+        assertStopLogsRemedy(node, PRICE);
+    }
+
+    private Node startHeldUpdate() throws Exception {
+        shop.set("fault-grid_view", "hold");
+        shop.change("grid_view", 7);
+        Node node = start("web1");
+        awaitTrace("hold grid_view");
+        return node;
+    }
+
+    private void markAsCronWould(String view) throws Exception {
+        shop.database()
+                .tell("UPDATE m2_mview_state SET status = 'working', updated = UTC_TIMESTAMP() WHERE view_id = '%s'"
+                        .formatted(view));
+    }
+
+    private void stopNode(Node node) throws Exception {
+        nodes.remove(node);
+        node.stop();
+    }
+
+    private void assertStopLogsRemedy(Node node, String indexer) throws Exception {
+        try (LogCapture log = new LogCapture("indexer.output")) {
+            stopNode(node);
+            assertThat(log.messages(Level.WARN)).anyMatch(line -> line.contains("indexer:reset " + indexer));
+        }
     }
 
     private List<String> workingViews() throws Exception {

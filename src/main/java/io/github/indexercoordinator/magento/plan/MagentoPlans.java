@@ -37,9 +37,24 @@ public record MagentoPlans(
     @Override
     public RunPlan of(RunStart run, IndexerSettings settings) {
         ShopJobs current = jobs.get();
-        IndexerStates states = database.<IndexerStates>map(
-                        shop -> new StatesInDatabase(shop.withViews(current.views())))
-                .orElse(IndexerStates.UNKNOWN);
+        if (database.isEmpty()) {
+            return commands(run, settings, current, IndexerStates.UNKNOWN);
+        }
+        StatesInDatabase states = new StatesInDatabase(database.get().withViews(current.views()));
+        RunPlan plan = commands(run, settings, current, states);
+        return current.runsMagento(settings) ? new LeftoverMarks(plan, states, markScope(settings, current)) : plan;
+    }
+
+    private static LeftoverMarks.Scope markScope(IndexerSettings settings, ShopJobs current) {
+        if (settings.updatesViews()) {
+            return new LeftoverMarks.Scope(Set.of(), current.indexers(), /* journaled= */ true);
+        }
+        return ShopJobs.rebuildsItsIndexer(settings)
+                ? new LeftoverMarks.Scope(current.related(settings.id()), Set.of(), /* journaled= */ false)
+                : new LeftoverMarks.Scope(current.indexers(), current.indexers(), /* journaled= */ false);
+    }
+
+    private RunPlan commands(RunStart run, IndexerSettings settings, ShopJobs current, IndexerStates states) {
         IndexSources sources = IndexSources.of(current.configuration());
         if (settings.updatesViews()) {
             RunPlan plan = new ViewsPlan(

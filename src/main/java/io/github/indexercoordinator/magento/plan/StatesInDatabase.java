@@ -75,7 +75,28 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
         });
     }
 
+    /** An update that the journal of {@code PurgeJournal.php} shows as begun, from this version of its view. */
+    record Update(String view, long version) {}
+
+    Future<Optional<Update>> readUnfinishedUpdate() {
+        return database.readFlag("purge")
+                .map(row -> row.filter(journal -> journal.getString("view", "").matches("[\\w.-]+"))
+                        .map(journal -> new Update(journal.getString("view"), journal.getLong("version"))));
+    }
+
+    /** The update's {@code working} mark, by indexer. At a different version, the mark is another process's. */
+    Future<Map<String, IndexerState>> readMarkOf(Update update) {
+        String condition = " AND status = 'working' AND COALESCE(version_id, 0) = " + update.version();
+        return read(Table.VIEWS, Set.of(update.view()), condition)
+                .map(views -> views.entrySet().stream()
+                        .collect(Collectors.toMap(view -> database.indexerOf(view.getKey()), Map.Entry::getValue)));
+    }
+
     private Future<Map<String, IndexerState>> read(Table table, Set<String> ids) {
+        return read(table, ids, "");
+    }
+
+    private Future<Map<String, IndexerState>> read(Table table, Set<String> ids, String condition) {
         if (ids.isEmpty()) {
             return Future.succeededFuture(Map.of());
         }
@@ -83,7 +104,7 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
         String question =
                 "SELECT %2$s AS id, status, DATE_FORMAT(updated, '%%Y-%%m-%%d %%H:%%i:%%s') AS updated FROM %1$s"
                         + " WHERE %2$s IN (%3$s)";
-        return database.ask(question.formatted(database.table(table.title), table.id, quoted(ids)))
+        return database.ask(question.formatted(database.table(table.title), table.id, quoted(ids)) + condition)
                 .map(rows -> {
                     Map<String, IndexerState> states = new HashMap<>();
                     for (Row row : rows) {

@@ -1,0 +1,131 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.github.indexercoordinator.indexer.IndexChanges;
+import io.github.indexercoordinator.indexer.RunPlan;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deals with the {@code working} marks of a stopped run. Magento's cron skips a marked view or index forever, and no
+ * node may be left to reset it.
+ *
+ * <p>Only a view that this run has entered in the journal is reset, because nothing else shows whose mark it is. Other
+ * marks are reported. A rebuild also keeps its view suspended: the view has skipped changes, so the index would have to
+ * be invalidated, which would restart a cancelled rebuild.
+ */
+final class LeftoverMarks implements RunPlan {
+    private static final Logger LOG = LoggerFactory.getLogger(LeftoverMarks.class);
+    private static final String REMEDY =
+            "this run may have left a view or an index marked as working, which Magento's cron skips;"
+                    + " if no node will run this job again, wait until nothing is indexing, then run bin/magento indexer:reset";
+
+    private final RunPlan plan;
+    private final StatesInDatabase states;
+    private final Scope scope;
+
+    /** False while the journal may name an earlier process's view, which cron can have marked since. */
+    private volatile boolean ownsJournal;
+
+    private volatile Optional<String> remedy = Optional.of(REMEDY);
+
+    /**
+     * @param indexes the indexers that the run can mark
+     * @param views the indexers whose views it can mark
+     * @param journaled whether it records each update of a view in the journal
+     */
+    record Scope(Set<String> indexes, Set<String> views, boolean journaled) {}
+
+    LeftoverMarks(RunPlan plan, StatesInDatabase states, Scope scope) {
+        this.plan = plan;
+        this.states = states;
+        this.scope = scope;
+    }
+
+    @Override
+    public Future<Next> begin() {
+        if (!scope.journaled()) {
+            return plan.begin();
+        }
+        return states.readUnfinishedUpdate().transform(earlier -> {
+            ownsJournal = earlier.succeeded() && earlier.result().isEmpty();
+            return plan.begin();
+        });
+    }
+
+    @Override
+    public void onOutput(String line) {
+        plan.onOutput(line);
+    }
+
+    @Override
+    public Future<Next> ended(int exitCode) {
+        return plan.ended(exitCode).map(next -> {
+            // A pass that finds an unfinished update only recovers it, and then asks for a further pass.
+            ownsJournal = scope.journaled() && next instanceof Next.Command;
+            return next;
+        });
+    }
+
+    @Override
+    public Future<IndexChanges> indexChanges() {
+        return plan.indexChanges();
+    }
+
+    @Override
+    public Future<List<String>> cleanUp(Supplier<Future<Boolean>> mayWrite) {
+        return readOwnMark()
+                .compose(mark -> reset(mark, mayWrite))
+                .otherwise(cause -> {
+                    LOG.warn("cannot reset the view of a stopped run: {}", cause.getMessage());
+                    return List.of();
+                })
+                .compose(repaired -> narrowRemedy().map(repaired).otherwise(repaired));
+    }
+
+    private Future<Map<String, IndexerState>> readOwnMark() {
+        Future<Map<String, IndexerState>> none = Future.succeededFuture(Map.of());
+        return ownsJournal
+                ? states.readUnfinishedUpdate()
+                        .compose(update -> update.map(states::readMarkOf).orElse(none))
+                : none;
+    }
+
+    private Future<List<String>> reset(Map<String, IndexerState> mark, Supplier<Future<Boolean>> mayWrite) {
+        if (mark.isEmpty()) {
+            return Future.succeededFuture(List.of());
+        }
+        return mayWrite.get()
+                .compose(allowed -> allowed
+                        ? states.unmark(Map.of(), mark).map(List.copyOf(mark.keySet()))
+                        : Future.succeededFuture(List.of()));
+    }
+
+    /** Names the indexers that are still marked, because a reset of all would rebuild every index. */
+    private Future<?> narrowRemedy() {
+        Future<Map<String, IndexerState>> indexes = states.readIndexers(scope.indexes());
+        Future<Map<String, IndexerState>> views = states.readViews(scope.views());
+        return Future.all(indexes, views).compose(read -> {
+            List<String> marked = Stream.of(indexes.result(), views.result())
+                    .flatMap(table -> table.entrySet().stream())
+                    .filter(row -> row.getValue().working())
+                    .map(Map.Entry::getKey)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            remedy = marked.isEmpty() ? Optional.empty() : Optional.of(REMEDY + " " + String.join(" ", marked));
+            return Future.succeededFuture();
+        });
+    }
+
+    @Override
+    public Optional<String> remedy() {
+        return remedy;
+    }
+}
