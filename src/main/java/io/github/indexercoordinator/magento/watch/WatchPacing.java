@@ -52,11 +52,11 @@ final class WatchPacing {
         }
         // The recorded end is by another node's clock. This node's observations bound the error.
         long ended = Math.max(lastSeenRunning, Math.min(last.endedAtMillis(), firstSeenEnded));
-        // The slices before the last one were work that any run would have had to do.
+        // A backlog is work that any run would have had to do, so even its last slice earns only a short rest.
         long length = Math.max(
                 0,
                 SavedProgress.of(job.ledger())
-                        .map(slice -> last.endedAtMillis() - slice.toEpochMilli())
+                        .map(slice -> Math.min(LONG_RUN, last.endedAtMillis() - slice.toEpochMilli()))
                         .orElse(ended - last.startedAtMillis()));
         long start = Math.max(now, ended + Math.max(REST_FACTOR * length, stalls * STALL_DELAY));
         boolean crowdsScheduledRun = length > LONG_RUN && (1 + REST_FACTOR) * length > MINUTE - start % MINUTE;

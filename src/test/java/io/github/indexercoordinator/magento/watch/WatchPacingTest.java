@@ -99,6 +99,15 @@ final class WatchPacingTest {
     }
 
     @Test
+    void largeLastSliceDoesNotDelayTheNextChange() {
+        LockStatus ended = status(301_000, 1000, 301_000);
+        Ledger sliced = SavedProgress.record(ended.ledger(), ended.ledger().last(), Instant.ofEpochMilli(271_000));
+
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended.withLedger(sliced)))
+                .contains(Duration.ofSeconds(6));
+    }
+
+    @Test
     void viewThatDoesNotAdvanceGetsOneExtraRun() {
         assertThat(play(1000, 0, false)).isEqualTo(11);
     }
