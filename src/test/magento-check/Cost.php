@@ -45,8 +45,9 @@ final class Cost
         $this->nodes->stop();
         $cron[self::RULE] = $this->underCron($this->saveRule(...));
         $start = $this->underNodes($this->nodes->start(...));
-        $isFree = !array_intersect_key($start->entities, ['price' => true, 'search' => true]);
-        $this->report('start the nodes after cron has rebuilt the rules', null, $start, 'no product', $isFree);
+        $allowed = $this->productsOfRepeatedRule();
+        $isMet = max($start->entities['price'] ?? 0, $start->entities['search'] ?? 0) <= $allowed;
+        $this->report('start the nodes after cron has rebuilt the rules', null, $start, "$allowed products", $isMet);
 
         $nodes = $this->underNodes($this->saveRule(...));
         $bound = sprintf('no view update; CPU time %.2f times', $nodes->cpu / $cron[self::RULE]->cpu);
@@ -95,6 +96,17 @@ final class Cost
                 fn (Usage $nodes): bool => $nodes->scans <= ceil($nodes->seconds / 60) + 1,
             ],
         ];
+    }
+
+    /**
+     * The nodes repeat the rule's change, because it may have committed after cron's rebuild. Since 2.4.8, Magento then
+     * rewrites that rule's prices, which fires the triggers of its products.
+     */
+    private function productsOfRepeatedRule(): int
+    {
+        $sql = "SELECT DISTINCT product_id FROM {catalogrule_product} WHERE rule_id = {$this->catalog->smallRule}";
+        $isPartial = glob('{vendor/magento/*,app/code/Magento/*}/Model/Indexer/Rule/GetAffectedProd*', GLOB_BRACE);
+        return $isPartial ? count($this->shop->sql($sql)) : 0;
     }
 
     private function backlogCase(): string
