@@ -26,18 +26,25 @@ final class ShopReport
             $declarations[$id] = [$indexer['view_id'], $indexer['shared_index'] ?? '', $indexer['dependencies'] ?? []];
             $this->storeInvalidStatus($id);
         }
-        $report = [
-            'indexers' => array_keys($declarations),
+        $report = $this->inspect() + [
             'fingerprint' => md5(serialize($declarations)),
-            'customWalkers' => ChangelogWalk::viewsOfExtensions($this->shop),
-            'searchChecked' => SearchWrites::check($this->shop),
-            'unclearableCaches' => CatalogCaches::unclearable($this->shop->objects),
             'fileCache' => ini_get('opcache.enable') && ini_get('opcache.enable_cli') && ini_get('opcache.file_cache'),
             'nextJob' => (new ExtensionJobs($this->shop))->nextDue(),
         ];
         if ($report !== $this->shop->database->flag(self::FLAG)) {
             $this->shop->database->setFlag(self::FLAG, $report);
         }
+    }
+
+    /** @return array<string, mixed> the part that doctor can get without a run, because it writes nothing */
+    public function inspect(): array
+    {
+        return [
+            'indexers' => array_keys($this->shop->indexers()),
+            'customWalkers' => ChangelogWalk::viewsOfExtensions($this->shop),
+            'searchChecked' => SearchWrites::check($this->shop),
+            'unclearableCaches' => CatalogCaches::unclearable($this->shop->objects),
+        ];
     }
 
     /** Magento also treats an indexer as invalid if it has no row, or is "working" without its application lock. */

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.magento.MagentoModule;
@@ -59,12 +60,16 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         LogSetup.tellNothingOfConnections();
         Configuration configuration = root.configuration();
         List<Finding> findings = new ArrayList<>(configuration(configuration));
-        List<Finding> stores = stores(configuration);
-        findings.addAll(stores);
+        DoctorReading.Result stores = stores(configuration);
+        findings.addAll(stores.findings());
         findings.add(guard());
         findings.addAll(ZoneChecks.ofHost(root.host().environment()).of(configuration, Instant.now()));
         findings.addAll(commands(configuration));
-        configuration.magento().ifPresent(magento -> findings.add(MagentoChecks.version(magento.root())));
+        configuration.magento().ifPresent(magento -> {
+            findings.add(MagentoChecks.version(magento.root()));
+            findings.addAll(
+                    MagentoChecks.code(configuration, root.host().environment(), ThisUser.isRoot(), stores.lastRun()));
+        });
         findings.addAll(CrontabChecks.ofHost(configuration, root.host().environment()));
         findings.addAll(crontab(configuration));
         print(json ? List.of(json(findings).encode()) : text(findings));
@@ -114,12 +119,14 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         return findings;
     }
 
-    private List<Finding> stores(Configuration configuration) throws Exception {
+    private DoctorReading.Result stores(Configuration configuration) throws Exception {
         if (!StoreConnections.hasSharedStore(configuration)) {
-            return List.of(Finding.warning(
-                    "stores",
-                    "locks are kept in the node's memory, so they do not exclude other servers",
-                    "configure redis or mysql before adding a second node"));
+            return new DoctorReading.Result(
+                    List.of(Finding.warning(
+                            "stores",
+                            "locks are kept in the node's memory, so they do not exclude other servers",
+                            "configure redis or mysql before adding a second node")),
+                    Optional.empty());
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
             return session.whatever(

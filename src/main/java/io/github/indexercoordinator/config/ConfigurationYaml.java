@@ -60,6 +60,12 @@ public final class ConfigurationYaml {
         Map<String, Object> entries = section(Schema.ANY_INDEXER, Schema.INDEXERS + "." + job.id() + ".");
         entries.put(Schema.COMMAND.name(), command(job.command()));
         entries.put(Schema.ENVIRONMENT.name(), variables(job.environment()));
+        if (configuration
+                .magento()
+                .filter(shop -> shop.catalogFollowers().contains(job.id()))
+                .isPresent()) {
+            entries.put(Schema.GROUP.name(), job.groups());
+        }
         return entries;
     }
 

@@ -101,6 +101,9 @@ public final class MagentoModule {
         /** These indexes, or all if none is named, and those that are built with them. Sources come first. */
         Future<List<String>> withDependents(List<String> named);
 
+        /** Whether the job is an extension's indexer, which is rebuilt after Magento's own. */
+        boolean followsCatalog(String job);
+
         /** The indexes that a run of this job rebuilds if they are invalid. */
         Set<String> rebuiltBy(String job);
 
@@ -204,6 +207,27 @@ public final class MagentoModule {
                         known.unclearableCaches(),
                         watches && !known.fileCache())))
                 .otherwise(Optional.empty());
+    }
+
+    /**
+     * What a run of {@code index_cron} would find in the shop's code. Blocks while it starts PHP, and writes nothing.
+     *
+     * @throws IOException with the reason, if PHP may not be started here or gives no answer
+     */
+    public static Extensions inspect(Configuration configuration, Map<String, String> environment, boolean asRoot)
+            throws IOException {
+        ShopReport report = new ShopInspection(configuration, environment, asRoot).run();
+        return new Extensions(
+                report.customWalkers(),
+                report.searchChecked(),
+                report.unclearableCaches(),
+                /* watchLacksFileCache= */ false);
+    }
+
+    /** The catalog indexers on "Update on Save". Empty without a database; fails if it is unreachable. */
+    public Future<List<String>> readUpdatedOnSave() {
+        return database.map(shop -> new ShopIndexes(jobs(), shop).updatedOnSave())
+                .orElseGet(() -> Future.succeededFuture(List.of()));
     }
 
     /** Whether Magento's own cron has recently run its index jobs. False without a database. */

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Installation;
+import io.github.indexercoordinator.config.StandardIndexers;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.IndexerState;
@@ -48,11 +50,16 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModul
                             .flatMap(index -> builtWith(index).stream())
                             .distinct()
                             .filter(enabled::contains)
-                            // An index has more dependents than any of them has.
-                            .sorted(Comparator.comparing(
-                                    index -> -builtWith(index).size()))
+                            .sorted(Comparator.<String, Integer>comparing(jobs.catalogFollowers()::indexOf)
+                                    // An index has more dependents than any of them has.
+                                    .thenComparing(index -> -builtWith(index).size()))
                             .toList();
         });
+    }
+
+    @Override
+    public boolean followsCatalog(String job) {
+        return jobs.catalogFollowers().contains(job);
     }
 
     private List<String> builtWith(String index) {
@@ -73,6 +80,29 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModul
             indexes.forEach(index -> statuses.put(index, statusOf(states.getOrDefault(index, IndexerState.UNKNOWN))));
             return statuses;
         });
+    }
+
+    /** A view that has never been scheduled may have no row. */
+    Future<List<String>> updatedOnSave() {
+        String scheduled = "SELECT view_id FROM %s WHERE mode = 'enabled'".formatted(database.table("mview_state"));
+        return ShopReport.read(database)
+                .otherwise(Optional.empty())
+                .compose(report -> database.ask(scheduled).map(rows -> {
+                    Set<String> onSave =
+                            new TreeSet<>(report.map(ShopReport::indexers).orElseGet(this::knownToBeEnabled));
+                    onSave.retainAll(StandardIndexers.CATALOG);
+                    rows.forEach(row -> onSave.remove(String.valueOf(row.getValue(0))));
+                    return List.copyOf(onSave);
+                }));
+    }
+
+    /** The flat catalog is always declared, but usually turned off. */
+    private Set<String> knownToBeEnabled() {
+        boolean listed =
+                jobs.configuration().warnings().stream().noneMatch(text -> text.startsWith(Installation.NOT_LISTED));
+        Set<String> enabled = jobs.indexers();
+        enabled.removeIf(id -> id.endsWith("_flat") && !(listed && names().contains(id)));
+        return enabled;
     }
 
     private static Status statusOf(IndexerState state) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.github.indexercoordinator.config.Installation.Database;
 import io.github.indexercoordinator.config.Installation.RedisUse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +63,50 @@ final class MagentoConfigurationTest {
         assertEquals(List.of("price", "search"), configuration.reindexes("price"));
         assertEquals(List.of("mind this"), configuration.warnings());
         assertFalse(configuration.toString().contains("s3:c"), configuration::toString);
+    }
+
+    @Test
+    void indexerOfAnExtensionAlsoJoinsTheCatalogWithoutChangingTheHash() {
+        String hash = load().of(ROOT).hash();
+        found.put("feed", Optional.empty());
+        found.put("words", Optional.of("synonyms"));
+        found.put("customer_grid", Optional.empty());
+        Configuration configuration = load().of(ROOT);
+
+        assertThat(indexer(configuration, "feed").groups()).containsExactly("catalog");
+        assertThat(indexer(configuration, "words").groups()).containsExactly("synonyms", "catalog");
+        assertThat(indexer(configuration, "customer_grid").groups()).isEmpty();
+        assertThat(configuration.hash()).isEqualTo(hash);
+        assertThat(indexer(load().of(ROOT + "jobs: { price: { group: all } }"), "feed")
+                        .groups())
+                .containsExactly("feed", "catalog");
+    }
+
+    @Test
+    void explicitGroupKeepsAnExtensionOutOfTheCatalog() {
+        found.put("feed", Optional.empty());
+        found.put("words", Optional.of("synonyms"));
+
+        assertThat(indexer(load().of(ROOT + "jobs: { feed: { group: none } }"), "feed")
+                        .groups())
+                .isEmpty();
+        assertThat(indexer(load().of(ROOT + "jobs: { words: { group: synonyms } }"), "words")
+                        .groups())
+                .containsExactly("synonyms");
+    }
+
+    @Test
+    void javaAndPhpKnowTheSameStandardIndexers() throws Exception {
+        String php = Files.readString(Path.of("src/main/resources/magento/Shop/StandardIndexers.php"));
+        List<String> ids = Pattern.compile("'(\\w+)'")
+                .matcher(php)
+                .results()
+                .map(id -> id.group(1))
+                .toList();
+        int catalog = StandardIndexers.CATALOG.size();
+
+        assertThat(ids.subList(0, catalog)).hasSameElementsAs(StandardIndexers.CATALOG);
+        assertThat(ids.subList(catalog, ids.size())).hasSameElementsAs(StandardIndexers.OTHERS);
     }
 
     @Test

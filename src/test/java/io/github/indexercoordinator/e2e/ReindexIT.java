@@ -135,6 +135,53 @@ final class ReindexIT {
                 .doesNotContain("\r");
     }
 
+    private void discoverExtension() throws Exception {
+        shop.addExtension();
+        Path magento = shop.root().resolve("bin/magento");
+        Files.delete(magento);
+        Files.writeString(
+                magento, "#!/bin/sh\nprintf '%-40s Title\\n' " + String.join(" ", RULE, PRICE, SEARCH, GRID, "feed"));
+        assertThat(magento.toFile().setExecutable(true)).isTrue();
+        reconfigure("indexCron: true", "indexCron: true, discover: true");
+    }
+
+    @Test
+    void extensionIsRebuiltAfterTheCatalogButNotBecauseOfIt() throws Exception {
+        discoverExtension();
+        startNode();
+
+        run(0, "reindex feed " + PRICE);
+        run(0, "reindex " + SEARCH);
+        run(0, "reindex --no-wait feed " + PRICE);
+        awaitState("feed", "valid");
+
+        assertThat(rebuilds()).containsExactly(PRICE, SEARCH, "feed", SEARCH, PRICE, SEARCH, "feed");
+        assertThat(run(0, "config show")).containsPattern("  feed:\n(    .*\n)*    group:\\s+- catalog");
+    }
+
+    @Test
+    void pausedExtensionIsNotRebuiltByTheCatalog() throws Exception {
+        discoverExtension();
+        startNode();
+        run(0, "pause feed");
+        shop.setStatus("feed", "invalid");
+
+        run(0, "reindex " + PRICE);
+
+        assertThat(rebuilds()).containsExactly(PRICE, SEARCH);
+    }
+
+    @Test
+    void doctorNamesTheCatalogIndexersThatAreUpdatedOnSave() throws Exception {
+        shop.database().tell("UPDATE m2_mview_state SET mode = 'disabled' WHERE view_id = 'grid_view'");
+        shop.database().tell("DELETE FROM m2_mview_state WHERE view_id = 'inventory'");
+
+        try (CoordinatorProcess doctor = start("doctor")) {
+            assertThat(doctor.exitCode()).isZero();
+            assertThat(doctor.out()).contains("indexer:set-mode schedule catalogrule_rule inventory\n");
+        }
+    }
+
     @Test
     void rebuildThatBeganBeforeTheCallDoesNotCount() throws Exception {
         shop.set("fault-rebuild-" + PRICE, "hold");

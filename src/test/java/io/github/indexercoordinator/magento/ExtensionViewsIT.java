@@ -20,12 +20,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     @BeforeEach
     void addExtension() throws Exception {
         prepareForSlices();
-        shop.set("extension", "last");
-        sql("""
-                CREATE TABLE m2_feed_view_cl LIKE m2_catalog_product_price_cl;
-                INSERT INTO m2_indexer_state (indexer_id, status) VALUES ('feed', 'valid');
-                INSERT INTO m2_mview_state (view_id, mode, status, version_id) VALUES ('feed_view', 'enabled', 'idle', 0)
-                """);
+        shop.addExtension();
     }
 
     private void changeProduct(int id) throws Exception {

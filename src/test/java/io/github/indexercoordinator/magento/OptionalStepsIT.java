@@ -160,7 +160,9 @@ final class OptionalStepsIT extends PhpScriptFixture {
         String adapter = Files.readString(Path.of("src/test/php/application/named/Elasticsearch.php"));
         shop.set(
                 "Elasticsearch.php",
-                adapter.replaceFirst("(\\w+) (object )?\\$client", "$1 \\\\Magento\\\\OpenSearch\\\\Model\\\\SearchClient \\$client"));
+                adapter.replaceFirst(
+                        "(\\w+) (object )?\\$client",
+                        "$1 \\\\Magento\\\\OpenSearch\\\\Model\\\\SearchClient \\$client"));
         shop.change(SEARCH, 7);
 
         assertThat(scheduledRun()).containsOnlyOnce("check of search writes: inactive");

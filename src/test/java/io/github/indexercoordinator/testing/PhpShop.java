@@ -50,6 +50,20 @@ public record PhpShop(StandInShop database, Path root) {
         set("storefront", "on");
     }
 
+    /** Adds the indexer {@code feed} after all others. It has the view {@code feed_view}, and no dependency. */
+    public void addExtension() throws Exception {
+        set("extension", "last");
+        database.tell("""
+                CREATE TABLE m2_feed_view_cl LIKE m2_catalog_product_price_cl;
+                INSERT INTO m2_indexer_state (indexer_id, status) VALUES ('feed', 'valid');
+                INSERT INTO m2_mview_state (view_id, mode, status, version_id) VALUES ('feed_view', 'enabled', 'idle', 0)
+                """);
+        replace(
+                "vendor/magento/module-customer/etc/indexer.xml",
+                "</config>",
+                "<indexer id='feed' view_id='feed_view'/></config>");
+    }
+
     private void replace(String file, String from, String to) throws IOException {
         Files.writeString(
                 root.resolve(file), Files.readString(root.resolve(file)).replace(from, to));

@@ -139,6 +139,9 @@ public final class ReindexSession {
         }
         List<String> jobs = new ArrayList<>();
         for (IndexerSettings job : scope.jobsFor(notValid(states))) {
+            if (!jobs.isEmpty() && scope.shop().followsCatalog(job.id())) {
+                break; // It may read any index before it, also those of other groups.
+            }
             // Read before the cancellations, so that a lock that a cancel has freed cannot restart the rebuild.
             List<LockStatus> locks = readLocks(job.lockNames());
             Optional<String> cancellation = followRunsOfGroup(job);

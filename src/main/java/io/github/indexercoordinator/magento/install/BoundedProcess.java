@@ -38,7 +38,7 @@ public final class BoundedProcess {
      *
      * @throws IOException if it cannot be started, takes too long, prints too much or ends with another code than 0; names it
      */
-    String ask(List<String> command, Path directory) throws IOException {
+    public String ask(List<String> command, Path directory) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectInput(NOTHING)

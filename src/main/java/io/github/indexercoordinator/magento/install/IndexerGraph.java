@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.StandardIndexers;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  */
 public final class IndexerGraph {
     /** The group that the shipped configuration has too, so that nodes which find their groups and nodes which do not agree. */
-    static final String CATALOG = "catalog";
+    static final String CATALOG = StandardIndexers.CATALOG_GROUP;
 
     private static final Set<String> OF_CATALOG = Set.of(
             "catalog_category_product",

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 /** The PHP programs that run the jobs of Magento's {@code index} cron group. */
 public enum PhpScript {
     UPDATE_VIEWS(IndexerSettings.UPDATE_VIEWS),
+    INSPECT_SHOP("inspect-shop.php"),
     BEFORE_REINDEX("before-reindex.php"),
     REINDEX_INVALID("reindex-invalid.php"),
     EXTENSION_JOBS(IndexerSettings.EXTENSION_JOBS);

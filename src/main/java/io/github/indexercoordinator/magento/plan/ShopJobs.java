@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.StandardIndexers;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -87,14 +88,30 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                 || ReindexCommand.in(job.command()).isPresent();
     }
 
-    /** The indexers that a job builds, or that its locks exclude. */
+    /** The extensions' indexers that are rebuilt after the catalog, in Magento's order. */
+    public List<String> catalogFollowers() {
+        return configuration.magento().map(MagentoSettings::catalogFollowers).orElse(List.of());
+    }
+
+    /**
+     * The indexers that a job builds, or that its locks exclude. A {@linkplain #catalogFollowers follower} can rebuild
+     * the catalog before its own index. The catalog's jobs do not rebuild a follower, because they lack its other locks.
+     */
     public Set<String> related(String job) {
         Set<String> related = new LinkedHashSet<>(configuration.reindexes(job));
         all().stream()
                 .map(IndexerSettings::id)
-                .filter(other -> !Collections.disjoint(configuration.groupLocks(job), configuration.groupLocks(other)))
+                .filter(other -> !Collections.disjoint(configuration.groupLocks(job), ownGroupLocks(other)))
                 .forEach(related::add);
         return related;
+    }
+
+    private List<String> ownGroupLocks(String job) {
+        List<String> locks = new ArrayList<>(configuration.groupLocks(job));
+        if (catalogFollowers().contains(job)) {
+            locks.remove(IndexerSettings.lockName(StandardIndexers.CATALOG_GROUP));
+        }
+        return locks;
     }
 
     Map<String, Integer> backlogLimits() {

@@ -20,7 +20,8 @@ final class ViewTracker implements RunPlan {
     private static final Pattern OVERDUE =
             Pattern.compile("[\\w. -]+: error: ((not updated|postponed by lock waits) for \\d+ min|skipped repair;).*");
 
-    private static final Pattern POSTPONED = Pattern.compile("([\\w.-]+): (postponed to the next scheduled run|waiting for ).*");
+    private static final Pattern POSTPONED =
+            Pattern.compile("([\\w.-]+): (postponed to the next scheduled run|waiting for ).*");
 
     private final RunPlan plan;
     private final RunStart run;

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.monitor.status.ViewBacklog;
 import io.github.indexercoordinator.monitor.status.ViewBacklog.Fault;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import java.util.ArrayList;
@@ -51,7 +52,31 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
                 .compose(views -> each(views, 0, slices, found)
                         .compose(done -> new StatesInDatabase(database).readIndexers(indexers))
                         .compose(states -> addAbandoned(states, found)
-                                .map(all -> new Reading(all, waiting(views, states, all, slices)))));
+                                .map(all -> new Reading(all, waiting(views, states, all, slices)))))
+                .compose(reading -> behindCatalog().map(views -> excuse(reading, views)));
+    }
+
+    /** The extensions' views that wait for the catalog, as {@code ExtensionOrder.php} lists them. Never fails. */
+    private Future<JsonArray> behindCatalog() {
+        return database.readFlag("waiting")
+                .map(flag -> flag.map(json -> json.getJsonArray("views")).orElseGet(JsonArray::new))
+                .otherwise(new JsonArray());
+    }
+
+    /** If the wait is too long, the catalog's view has the problem. */
+    private Reading excuse(Reading reading, JsonArray views) {
+        Map<String, ViewBacklog> backlogs = new LinkedHashMap<>(reading.backlogs());
+        Map<String, Long> waiting = new LinkedHashMap<>(reading.waiting());
+        reading.backlogs().forEach((indexer, backlog) -> {
+            if (views.contains(database.viewOf(indexer))) {
+                List<Fault> faults = backlog.faults().stream()
+                        .filter(fault -> fault != Fault.FAR_BEHIND)
+                        .toList();
+                backlogs.put(indexer, new ViewBacklog(backlog.changes(), backlog.more(), faults, backlog.estimate()));
+                waiting.remove(indexer);
+            }
+        });
+        return new Reading(backlogs, waiting);
     }
 
     private static Map<String, Long> waiting(

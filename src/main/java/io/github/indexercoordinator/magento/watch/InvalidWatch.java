@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.StandardIndexers;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,7 @@ final class InvalidWatch {
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
 
     private final List<IndexerSettings> indexers;
+    private final List<String> followers;
     private final IndexerStates states;
     private final Function<String, Set<String>> related;
     private final Function<String, Future<LockStatus>> locks;
@@ -41,12 +44,14 @@ final class InvalidWatch {
     /**
      * A watch over those of these entries that are indexers of Magento's.
      *
+     * @param followers those that a run of the catalog does not rebuild, and that queue behind it instead
      * @param related the indexers that are built with one, or are excluded from running beside it
      * @param locks how a lock stands, by its name
      * @param asked takes a trigger, and says what is decided on it
      */
     InvalidWatch(
             Collection<IndexerSettings> indexers,
+            List<String> followers,
             IndexerStates states,
             Function<String, Set<String>> related,
             Function<String, Future<LockStatus>> locks,
@@ -55,7 +60,9 @@ final class InvalidWatch {
         this.indexers = indexers.stream()
                 .filter(ShopJobs::rebuildsItsIndexer)
                 .filter(job -> job.policy().enabled())
+                .sorted(Comparator.comparing(job -> followers.indexOf(job.id())))
                 .toList();
+        this.followers = followers;
         this.states = states;
         this.related = related;
         this.locks = locks;
@@ -69,25 +76,34 @@ final class InvalidWatch {
         return states.of(ids).compose(known -> {
             Map<String, IndexerState> wrong = new HashMap<>(known.orElse(Map.of()));
             wrong.values().removeIf(state -> !state.invalid() && !state.working());
-            return wrong.isEmpty() ? Future.succeededFuture() : ask(0, wrong, new HashSet<>());
+            return wrong.isEmpty() ? Future.succeededFuture() : ask(0, wrong, new HashSet<>(), new HashMap<>());
         });
     }
 
-    /** @param busy groups in which there is somebody at work, or soon will be */
-    private Future<?> ask(int index, Map<String, IndexerState> wrong, Set<String> busy) {
+    /**
+     * @param busy groups in which there is somebody at work, or soon will be
+     * @param read the locks as they were before this poll triggered a job that needs them
+     */
+    private Future<?> ask(
+            int index, Map<String, IndexerState> wrong, Set<String> busy, Map<String, Future<LockStatus>> read) {
         if (index == indexers.size()) {
             return Future.succeededFuture();
         }
         IndexerSettings indexer = indexers.get(index);
+        if (followers.contains(indexer.id())) {
+            busy.remove(IndexerSettings.lockName(StandardIndexers.CATALOG_GROUP));
+        }
         Future<Boolean> taken = Collections.disjoint(busy, indexer.lockNames())
-                ? Future.all(indexer.lockNames().stream().map(locks).toList())
+                ? Future.all(indexer.lockNames().stream()
+                                .map(name -> read.computeIfAbsent(name, locks))
+                                .toList())
                         .compose(all -> ask(indexer, wrong, all.<LockStatus>list()))
                 : Future.succeededFuture(false);
         return taken.compose(came -> {
             if (came) {
                 busy.addAll(indexer.lockNames());
             }
-            return ask(index + 1, wrong, busy);
+            return ask(index + 1, wrong, busy, read);
         });
     }
 

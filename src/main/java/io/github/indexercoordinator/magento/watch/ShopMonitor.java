@@ -119,6 +119,7 @@ public final class ShopMonitor extends VerticleBase {
         }
         return new InvalidWatch(
                         current.all(),
+                        current.catalogFollowers(),
                         new StatesInDatabase(database.get()),
                         current::related,
                         current.locks(),

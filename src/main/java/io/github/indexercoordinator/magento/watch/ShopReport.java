@@ -34,7 +34,7 @@ public record ShopReport(
         return database.readFlag("report").map(flag -> flag.map(ShopReport::parse));
     }
 
-    private static ShopReport parse(JsonObject json) {
+    public static ShopReport parse(JsonObject json) {
         return new ShopReport(
                 json.getJsonArray("indexers").stream().map(String::valueOf).collect(Collectors.toSet()),
                 json.getString("fingerprint", ""),

@@ -38,6 +38,10 @@ public final class DoctorReading {
     private final MagentoModule shop;
     private final List<Finding> findings = new ArrayList<>();
     private final Map<String, Duration> clocks = new LinkedHashMap<>();
+    private Optional<MagentoModule.Extensions> lastRun = Optional.empty();
+
+    /** @param lastRun what the last scheduled run of {@code index_cron} has found in the shop */
+    public record Result(List<Finding> findings, Optional<MagentoModule.Extensions> lastRun) {}
 
     public DoctorReading(Configuration configuration, StoreConnections stores, MagentoModule shop) {
         this.configuration = configuration;
@@ -46,14 +50,14 @@ public final class DoctorReading {
     }
 
     /** What was found, the silent stores first. Never fails. */
-    public Future<List<Finding>> read() {
+    public Future<Result> read() {
         stores.locks().members().forEach(this::silence);
         return redis().compose(done -> mysql())
                 .compose(done -> fleet())
                 .compose(done -> magento())
                 .map(done -> {
                     findings.addAll(ClockChecks.of(clocks));
-                    return findings;
+                    return new Result(findings, lastRun);
                 });
     }
 
@@ -161,7 +165,12 @@ public final class DoctorReading {
                     return shop.readExtensions();
                 })
                 .compose(extensions -> {
-                    extensions.map(MagentoChecks::of).ifPresent(findings::addAll);
+                    lastRun = extensions;
+                    // A failure to read the tables is already among the findings.
+                    return shop.readUpdatedOnSave().otherwise(List.of());
+                })
+                .compose(onSave -> {
+                    MagentoChecks.updatedOnSave(onSave).ifPresent(findings::add);
                     return magentosCron();
                 });
     }

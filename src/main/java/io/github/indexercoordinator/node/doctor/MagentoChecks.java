@@ -1,20 +1,27 @@
 package io.github.indexercoordinator.node.doctor;
 
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.magento.MagentoModule;
+import io.github.indexercoordinator.magento.MagentoModule.Extensions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Checks whether the guarantees of {@code magento.indexCron} apply to a shop. */
 public final class MagentoChecks {
     private static final String SUBJECT = "magento";
+    private static final String CHECKED = "search client, changelog walkers and in-memory caches";
 
     private MagentoChecks() {}
 
     /** Blocks while it reads the shop's files. */
     public static Finding version(Path root) {
-        String advice =
-                "tested: %s; compare a copy of the shop with scripts/magento-check".formatted(MagentoModule.TESTED);
+        String advice = "tested: %s; try a staging copy first (docs/magento.md)".formatted(MagentoModule.TESTED);
         return MagentoModule.version(root)
                 .map(version -> version.tested()
                         ? Finding.ok(SUBJECT, version.name())
@@ -23,7 +30,53 @@ public final class MagentoChecks {
                         SUBJECT, "cannot read the edition and version from " + root.resolve("composer.lock"), advice));
     }
 
-    static List<Finding> of(MagentoModule.Extensions extensions) {
+    /** Checks the shop's code now, or else repeats what the last run has found. Blocks while it starts PHP. */
+    public static List<Finding> code(
+            Configuration configuration,
+            Map<String, String> environment,
+            boolean asRoot,
+            Optional<Extensions> lastRun) {
+        try {
+            Extensions found = MagentoModule.inspect(configuration, environment, asRoot);
+            List<Finding> findings = of(new Extensions(
+                    found.viewsWithOwnWalker(),
+                    found.searchWritesChecked(),
+                    found.unclearableCaches(),
+                    lastRun.filter(Extensions::watchLacksFileCache).isPresent()));
+            return findings.isEmpty()
+                    ? List.of(Finding.ok(SUBJECT, "indexCron supports the shop's " + CHECKED))
+                    : findings;
+        } catch (IOException e) {
+            String unchecked = "the shop's %s were not checked (%s)"
+                    .formatted(
+                            CHECKED, new Redactor(configuration, environment).redact(String.valueOf(e.getMessage())));
+            if (lastRun.isPresent()) {
+                List<Finding> findings = of(lastRun.get());
+                findings.add(0, Finding.ok(SUBJECT, unchecked + "; using the report of the last run"));
+                return findings;
+            }
+            return List.of(
+                    configuration.indexers().values().stream().anyMatch(IndexerSettings::updatesViews)
+                            ? Finding.warning(
+                                    SUBJECT,
+                                    unchecked,
+                                    "run doctor as the owner of Magento's files, for whom bin/magento must work")
+                            : Finding.ok(SUBJECT, unchecked + "; only indexCron depends on them"));
+        }
+    }
+
+    static Optional<Finding> updatedOnSave(List<String> indexers) {
+        if (indexers.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.warning(
+                SUBJECT,
+                "these indexers are on \"Update on Save\", which takes no lock and can leave dependent indexes stale: "
+                        + String.join(", ", indexers),
+                "run bin/magento indexer:set-mode schedule " + String.join(" ", indexers)));
+    }
+
+    static List<Finding> of(Extensions extensions) {
         List<Finding> findings = new ArrayList<>();
         if (!extensions.viewsWithOwnWalker().isEmpty()) {
             findings.add(

@@ -247,7 +247,11 @@ final class AfterIndexTest {
     void skippedRepairDoesNotHoldBackTheDependent() throws Exception {
         fleet.start(JOBS, "web1");
 
-        finish(begin("web1", CRON, "schedule"), 1, PRICE_UPDATED, "saved stock of inventory: error: skipped repair; run");
+        finish(
+                begin("web1", CRON, "schedule"),
+                1,
+                PRICE_UPDATED,
+                "saved stock of inventory: error: skipped repair; run");
 
         assertThat(warmRuns()).isOne();
     }

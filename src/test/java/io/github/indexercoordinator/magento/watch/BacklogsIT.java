@@ -103,6 +103,18 @@ final class BacklogsIT {
     }
 
     @Test
+    void viewThatWaitsForTheCatalogIsNeitherStalledNorFarBehind() throws Exception {
+        shop.tell("""
+                CREATE TABLE @PREFIX@flag SELECT 'indexer_coordinator_waiting' AS flag_code,
+                  '{"views": ["catalog_product_price"]}' AS flag_data;
+                UPDATE @PREFIX@indexer_state SET status = 'valid';
+                INSERT INTO @PREFIX@catalog_product_price_cl (entity_id) SELECT 7 FROM seq_1_to_100000""");
+
+        assertThat(read().waiting()).isEmpty();
+        assertThat(look()).isEqualTo(Map.of(PRICE, new ViewBacklog(1, true, List.of())));
+    }
+
+    @Test
     void recentSliceReplacesTheCount() throws Exception {
         String record = """
                 REPLACE @PREFIX@flag VALUES ('indexer_coordinator_progress',

@@ -45,6 +45,7 @@ final class InvalidWatchTest {
     private final List<String> asked = new ArrayList<>();
     private final InvalidWatch watch = new InvalidWatch(
             List.of(indexer("rule", "g"), indexer("price", "g"), indexer("search", "g"), indexer("grid", "grid")),
+            List.of(),
             new Shop(),
             id -> id.equals("grid") ? Set.of("grid") : Set.of("rule", "price", "search"),
             lock -> Future.succeededFuture(status(lock)),
@@ -148,6 +149,24 @@ final class InvalidWatchTest {
     }
 
     @Test
+    void followersQueueBehindTheCatalogUnlessItIsAlreadyBusy() {
+        marked("invalid", "feed", "words", "price");
+        InvalidWatch extended = new InvalidWatch(
+                List.of(indexer("words", "catalog"), indexer("feed", "catalog"), indexer("price", "catalog")),
+                List.of("feed", "words"),
+                new Shop(),
+                Set::of,
+                lock -> Future.succeededFuture(status(lock)),
+                trigger -> ask(trigger).onSuccess(decision -> held.add("group.catalog")),
+                () -> NOW);
+
+        assertThat(extended.look().compose(first -> extended.look()).succeeded())
+                .isTrue();
+
+        assertThat(asked).map(line -> line.substring(0, line.indexOf(' '))).containsExactly("price", "feed", "words");
+    }
+
+    @Test
     void disabledIndexerIsNotTriggered(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), """
                 defaults: { command: [bin/magento, "indexer:reindex", "{indexer}"] }
@@ -157,6 +176,7 @@ final class InvalidWatchTest {
         marked("invalid", "rule", "price");
         InvalidWatch configured = new InvalidWatch(
                 configuration.indexers().values(),
+                List.of(),
                 new Shop(),
                 Set::of,
                 lock -> Future.succeededFuture(status(lock)),

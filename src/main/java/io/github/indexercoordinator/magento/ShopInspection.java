@@ -1,0 +1,71 @@
+package io.github.indexercoordinator.magento;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.EnvFile;
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.magento.install.BoundedProcess;
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.magento.watch.ShopReport;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Gets the shop's report without a node, from {@code inspect-shop.php}. It uses the PHP of {@code index_cron}. */
+record ShopInspection(Configuration configuration, Map<String, String> environment, boolean asRoot) {
+
+    private static final String MARKER = "[indexer-coordinator-report]";
+
+    /** Only the node's user can open the file cache, and PHP does not start without it. */
+    private static final List<String> NO_FILE_CACHE = List.of("-dopcache.enable_cli=0", "-dopcache.file_cache=");
+
+    /** Blocks. The exception has the reason why there is no report. */
+    ShopReport run() throws IOException {
+        MagentoSettings shop = configuration.magento().orElseThrow();
+        Optional<IndexerSettings> cron = configuration.indexers().values().stream()
+                .filter(IndexerSettings::updatesViews)
+                .findFirst();
+        if (asRoot) {
+            throw new IOException("root does not start the shop's code");
+        }
+        if (cron.isPresent()) {
+            IndexerSettings job = cron.get();
+            Map<String, String> variables = new HashMap<>(environment);
+            variables.putAll(EnvFile.read(job).variables());
+            variables.putAll(job.environment());
+            List<String> php = job.command().subList(0, job.command().indexOf(IndexerSettings.UPDATE_VIEWS));
+            return ask(php, variables, Path.of(job.directory()));
+        }
+        if (!shop.discover()) {
+            throw new IOException("magento.discover is off");
+        }
+        return ask(List.of("php"), environment, shop.root());
+    }
+
+    private static ShopReport ask(List<String> php, Map<String, String> variables, Path directory) throws IOException {
+        List<String> interpreter = new ArrayList<>(php);
+        interpreter.addAll(NO_FILE_CACHE);
+        String output = new BoundedProcess(variables, Limits.MAGENTO_TIME)
+                .ask(PhpScript.INSPECT_SHOP.command(interpreter, List.of()), directory);
+        String report = output.lines()
+                .filter(line -> line.contains(MARKER))
+                .map(line -> line.substring(line.indexOf(MARKER) + MARKER.length()))
+                .findFirst()
+                .orElseThrow(() -> new IOException(
+                        output.contains("Cron is disabled.")
+                                ? "cron is disabled in env.php"
+                                : "PHP printed no report"));
+        try {
+            return ShopReport.parse(new JsonObject(report));
+        } catch (DecodeException garbled) {
+            throw new IOException("PHP printed an unreadable report", garbled);
+        }
+    }
+}

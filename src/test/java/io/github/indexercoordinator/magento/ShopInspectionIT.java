@@ -1,0 +1,91 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.magento.MagentoModule.Extensions;
+import io.github.indexercoordinator.node.doctor.Finding;
+import io.github.indexercoordinator.node.doctor.MagentoChecks;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What {@code doctor} says about a shop in which no node has run. */
+@Tag("slow")
+final class ShopInspectionIT extends PhpScriptFixture {
+
+    private static final String INDEX_CRON = "magento: { root: ., indexCron: true }\n";
+
+    private boolean asRoot;
+    private Optional<Extensions> lastRun = Optional.empty();
+
+    @BeforeEach
+    void useStandardWalker() throws Exception {
+        shop.set("walker", "standard");
+    }
+
+    private String check(String settings) throws Exception {
+        Path file = Files.writeString(shop.root().resolve("node.yaml"), settings);
+        MagentoInstallations shops = new MagentoInstallations(Map.of(), "no-php", shop.root(), true);
+        Configuration configuration =
+                new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> "web1", shops).load(file);
+        return MagentoChecks.code(configuration, System.getenv(), asRoot, lastRun).stream()
+                .map(Finding::toString)
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void reportsWhatAFirstRunWouldAndWritesNothing() throws Exception {
+        shop.set("walker", "own in " + GRID);
+        shop.set("engine", "other");
+        shop.set("module", "Magento_InventoryCatalog");
+        sql("DELETE FROM m2_indexer_state");
+
+        assertThat(check(INDEX_CRON)).contains("changelog: " + GRID, "search writes is inactive", "cannot clear these");
+
+        assertThat(shop.database().ask("SELECT 1 FROM m2_flag UNION SELECT 1 FROM m2_indexer_state"))
+                .isEmpty();
+    }
+
+    @Test
+    void needsNoAccessToTheNodesFileCache() throws Exception {
+        assertThat(check(INDEX_CRON + """
+                jobs:
+                  index_cron:
+                    command: [php, -dopcache.enable_cli=1, -dopcache.file_cache=/missing, -dopcache.file_cache_only=1,
+                      update-views.php]
+                """)).contains("OK", "indexCron supports");
+    }
+
+    @Test
+    void withoutIndexCronOnlyDiscoveryAllowsPhp() throws Exception {
+        assertThat(check("magento: { root: . }")).contains("OK", "not checked");
+        assertThat(shop.trace()).isEmpty();
+
+        assertThat(check("magento: { root: ., discover: true }")).contains("indexCron supports");
+    }
+
+    @Test
+    void rootStartsNoPhpAndSaysSo() throws Exception {
+        asRoot = true;
+        assertThat(check(INDEX_CRON)).contains("WARNING", "not checked (root");
+
+        lastRun = Optional.of(new Extensions(List.of(GRID), true, List.of(), false));
+        assertThat(check(INDEX_CRON)).contains("the last run", "changelog: " + GRID);
+        assertThat(shop.trace()).isEmpty();
+    }
+
+    @Test
+    void shopThatDoesNotStartIsNotCalledSupported() throws Exception {
+        shop.set("fault-start", "throw");
+
+        assertThat(check(INDEX_CRON)).contains("WARNING", "not checked (php failed with exit code 255");
+    }
+}
