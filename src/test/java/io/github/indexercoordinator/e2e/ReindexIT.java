@@ -46,6 +46,7 @@ final class ReindexIT {
     @BeforeEach
     void open(@TempDir Path root) throws Exception {
         shop = PhpShop.open("reindex", root);
+        shop.useTcp(); // Over a socket, each cancelled run would keep its lock until it expires.
         shop.addStorefront();
         redis.start();
         Files.writeString(root.resolve("node.yaml"), """
