@@ -139,6 +139,15 @@ final class ChangelogTable
         return $versions;
     }
 
+    /** Like versions(), but reads only one batch of a backlog. */
+    public function firstVersions(int $after, int $upTo): VersionSet
+    {
+        $versions = new VersionSet();
+        $rows = $this->page("version_id > $after AND version_id <= $upTo", 'ASC', self::READ_BATCH);
+        array_map($versions->append(...), array_keys($rows));
+        return $versions;
+    }
+
     /** @param list<int> $entities */
     public function append(array $entities): void
     {

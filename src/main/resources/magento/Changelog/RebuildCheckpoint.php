@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Changelog;
 
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Shop\StandardIndexers;
 
 /**
  * The changelog rows that were committed before a rebuild began. A rebuild moves the view's version past uncommitted
@@ -37,10 +38,13 @@ final class RebuildCheckpoint
                 continue;
             }
             // The rows are read first: whatever changes the stamps then starts after all of these rows were committed.
+            $rows = array_slice($log->versions(0)->ranges(), 0, self::MAX_RANGES);
+            // An extension's rebuild does not cover a change that the catalog has yet to index.
+            $covers = in_array($id, StandardIndexers::ALL, true) || !self::isCatalogBehind($shop);
             $checkpoint = new self(
                 $database,
                 $view->getId(),
-                new VersionSet(array_slice($log->versions(0)->ranges(), 0, self::MAX_RANGES)),
+                new VersionSet($covers ? $rows : []),
                 $id,
                 self::indexerStamp($database, $id),
                 self::viewStamp($database, $view->getId())
@@ -49,6 +53,19 @@ final class RebuildCheckpoint
                 $database->setFlag("rebuild_$checkpoint->view", $checkpoint->fields());
             }
         }
+    }
+
+    private static function isCatalogBehind(Shop $shop): bool
+    {
+        foreach (array_intersect(array_keys($shop->indexers()), StandardIndexers::CATALOG) as $id) {
+            $view = $shop->indexer($id)->getView();
+            $log = new ChangelogTable($shop->database, $view);
+            $version = (int) $view->getState()->loadByView($view->getId())->getVersionId();
+            if ($shop->isRebuilding($id) || ($view->isEnabled() && $log->exists() && $log->head() > $version)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public static function find(Database $database, string $view): ?self

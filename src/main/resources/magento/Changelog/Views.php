@@ -86,6 +86,11 @@ final class Views
         return $this->sources[$view] ?? [];
     }
 
+    public function isOfExtension(string $view): bool
+    {
+        return isset($this->awaited[$view]);
+    }
+
     /** @return list<string> its sources, and those that an extension may have left undeclared */
     public function before(string $view): array
     {

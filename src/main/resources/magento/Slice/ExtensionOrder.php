@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Slice;
 
+use IndexerCoordinator\Cron\Changelog\VersionSet;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -20,17 +21,38 @@ final class ExtensionOrder
     /** Lists the waiting views, so that the nodes do not report them as stuck (Backlogs.java). */
     private const FLAG = 'waiting';
 
-    /** @var list<string> the views whose changes this pass has left to a rebuild */
+    /** @var list<string> the views that were busy, or whose changes this pass has left to a rebuild */
     private array $held = [];
     /** @var list<string> the views that the next pass tries again */
     private array $failed = [];
     /** @var list<string> */
     private array $waiting = [];
+    /** @var array<string, VersionSet> by view, its first due rows before the catalog's turn */
+    private array $committed = [];
 
     public function __construct(private Shop $shop, private Views $views, private RunState $state)
     {
-        foreach ($state->due ? [] : array_intersect_key($views->queues, $views->awaited) as $id => $queue) {
-            $state->due[$id] = $queue->log->exists() ? $queue->log->head() : 0;
+    }
+
+    /**
+     * Call this before the first view of a pass.
+     *
+     * @param callable(ViewQueue): void $recoverLateRows
+     */
+    public function begin(callable $recoverLateRows): void
+    {
+        $isFirst = !$this->state->due && $this->state->only === null;
+        $queues = array_intersect_key($this->views->queues, $this->views->awaited);
+        $queues = array_filter($queues, fn (ViewQueue $queue): bool => $queue->log->exists());
+        foreach ($queues as $id => $queue) {
+            $version = $queue->reloadVersion();
+            if ($isFirst) {
+                if ($queue->unprocessed($version)) {
+                    $recoverLateRows($queue);
+                }
+                $this->state->due[$id] = $queue->log->head();
+            }
+            $this->committed[$id] = $queue->log->firstVersions($version, $this->state->due[$id] ?? 0);
         }
     }
 
@@ -53,27 +75,32 @@ final class ExtensionOrder
     /**
      * Returns the version up to which the view may take its rows now, or 0 if it waits.
      *
-     * @param callable(ViewQueue): bool $needsSlice whether a view has left due rows to a further slice
+     * @param array<string, ViewQueue> $unfinished the earlier views that leave due rows to a further slice
      */
-    public function limit(ViewQueue $queue, callable $needsSlice): int
+    public function limit(ViewQueue $queue, array $unfinished): int
     {
         $head = $queue->log->head();
         $earlier = array_intersect_key($this->views->queues, array_flip($this->views->awaited[$queue->id]));
         $held = array_filter($earlier, $this->isHeld(...));
         array_map($this->hold(...), array_keys($held));
-        $behind = $held ?: array_intersect_key($earlier, array_flip($this->failed))
-            ?: array_filter($earlier, $needsSlice);
+        $behind = $held ?: array_intersect_key($earlier, array_flip($this->failed)) ?: $unfinished;
         $changed = $behind ?: array_filter($earlier, fn (ViewQueue $view): bool => $view->hasUnprocessed());
         if (!$changed) {
             return $head;
         }
         if (!$behind && isset($this->state->due[$queue->id])) {
-            return $this->state->due[$queue->id];
+            // Stops before a row that has committed late, which the catalog sees only in the next pass.
+            return $queue->log->versionAfter($queue->reloadVersion(), $this->committed[$queue->id]);
         }
         $this->waiting[] = $queue->id;
         // The node reads this line (ViewTracker.java).
         printf("%s: waiting for %s\n", $queue->id, array_key_first($changed));
         return 0;
+    }
+
+    public function hasWaited(string $view): bool
+    {
+        return in_array($view, $this->waiting, true);
     }
 
     /** @param list<string> $views those that have had their turn in this pass */

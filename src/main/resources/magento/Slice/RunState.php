@@ -23,7 +23,7 @@ final class RunState
     public array $blocked = [];
     public int $retries = 0;
     public bool $lockTimedOut = false;
-    /** @var array<string, string> the steps that fail the run */
+    /** @var array<string, string> by step that fails the run, its error */
     public array $failed = [];
 
     public int $size = SliceSize::FIRST;

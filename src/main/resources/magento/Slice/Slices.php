@@ -64,7 +64,7 @@ final class Slices
     /** What the view indexes now, which may be nothing. Null means all of its pending changes. */
     public function of(ViewQueue $queue, int $version): ?Slice
     {
-        if (isset($this->views->awaited[$queue->id])) {
+        if ($this->views->isOfExtension($queue->id)) {
             return $this->ofExtension($queue, $version);
         }
         $this->updateDue($queue);
@@ -87,8 +87,7 @@ final class Slices
     /** The ids of an extension's view need not be products, so it takes its own oldest rows. */
     private function ofExtension(ViewQueue $queue, int $version): ?Slice
     {
-        $needsSlice = fn (ViewQueue $view): bool => isset($this->unfinished[$view->id]) && $this->hasDueRows($view);
-        $limit = $this->order->limit($queue, $needsSlice);
+        $limit = $this->order->limit($queue, $this->behindBefore($queue->id));
         if ($limit > 0) {
             $this->updateDue($queue, $limit);
         }
@@ -116,6 +115,13 @@ final class Slices
         } elseif ($this->isSliced($queue)) {
             $this->earlier[$queue->id] = $entities;
         }
+    }
+
+    /** @return array<string, ViewQueue> the views that this one awaits, and that leave due rows to a further slice */
+    public function behindBefore(string $view): array
+    {
+        $awaited = array_intersect_key($this->unfinished, array_flip($this->views->awaited[$view] ?? []));
+        return array_filter($awaited, $this->hasDueRows(...));
     }
 
     /** Whether another slice must follow. */
@@ -156,7 +162,7 @@ final class Slices
         $isNew = !isset($this->state->due[$queue->id])
             || array_intersect($sources, array_keys($this->hadDueRows, true));
         if ($isNew) {
-            $this->state->due[$queue->id] = $limit ?? $queue->log->head();
+            $this->state->due[$queue->id] = max($this->state->due[$queue->id] ?? 0, $limit ?? $queue->log->head());
         }
         $this->hadDueRows[$queue->id] = $isNew || $this->hasDueRows($queue);
     }
@@ -165,7 +171,7 @@ final class Slices
     private function isSliced(ViewQueue $queue): bool
     {
         return !in_array($queue->id, [Products::RULE_DEFINITIONS, Products::CATEGORY_TREE], true)
-            && !isset($this->views->awaited[$queue->id]) && $this->isWalked($queue);
+            && !$this->views->isOfExtension($queue->id) && $this->isWalked($queue);
     }
 
     private function isWalked(ViewQueue $queue): bool

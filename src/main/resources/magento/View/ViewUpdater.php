@@ -34,15 +34,32 @@ final class ViewUpdater
 
     public function update(ViewQueue $queue): void
     {
-        $from = $queue->reloadVersion();
-        if (!$queue->view->isIdle()) {
-            if (str_starts_with(RebuildCheckpoint::viewStamp($this->shop->database, $queue->id), 'suspended')) {
-                $this->slices->order->hold($queue->id);
-            }
+        $checkpoint = RebuildCheckpoint::find($this->shop->database, $queue->id);
+        $from = $this->prepare($queue);
+        if ($from === null) {
             return;
         }
-        $checkpoint = RebuildCheckpoint::find($this->shop->database, $queue->id);
-        if ($checkpoint !== null) {
+        $slice = $this->slices->of($queue, $from);
+        if ($slice?->entities === []) {
+            return;
+        }
+        // An extension's rebuild must wait for the catalog too.
+        if ($this->views->isOfExtension($queue->id) && $this->limits->deferToFullReindex($queue, $from)) {
+            $this->slices->order->hold($queue->id);
+        } elseif ($this->index($queue, $from, $slice)) {
+            $checkpoint?->discard();
+        }
+    }
+
+    /** Makes late rows pending again. Returns the view's version, or null if it needs no update or cannot have one. */
+    public function prepare(ViewQueue $queue): ?int
+    {
+        $from = $queue->reloadVersion();
+        if (!$queue->view->isIdle()) {
+            $this->slices->order->hold($queue->id);
+            return null;
+        }
+        if (RebuildCheckpoint::find($this->shop->database, $queue->id) !== null) {
             (new CompletedRebuilds($this->shop, $this->views, $this->dependencies))->acknowledge();
         }
         $head = $queue->log->head();
@@ -50,27 +67,25 @@ final class ViewUpdater
         $queue->repeatAfter(min($head, $from));
         if ($head < $from) {
             // After a reset of the changelog's counter, requeued rows would be skipped too. Nodes report this state.
-            return;
+            return null;
         }
         if ($head === $from && !$queue->hasUnprocessed()) {
             $queue->record->requeued = 0;
-            return;
+            return null;
         }
-        $isLeftToRebuild = $this->isRebuilding($queue) || $this->limits->deferToFullReindex($queue, $from)
+        $isLeftToRebuild = $this->isRebuilding($queue)
+            || (!$this->views->isOfExtension($queue->id) && $this->limits->deferToFullReindex($queue, $from))
             || ($queue->id === Products::RULE_DEFINITIONS && $this->rulesMustWait($queue));
         if ($isLeftToRebuild) {
             $this->slices->order->hold($queue->id);
-            return;
+            return null;
         }
         $this->dependencies->beforeRecovery($queue, $from);
         $late = $queue->recoverLateRows($from);
         if ($late > 0) {
             printf("%s: %s recovered\n", $queue->id, self::count($late, 'late change'));
         }
-        $slice = $this->slices->of($queue, $from);
-        if ($slice?->entities !== [] && $this->index($queue, $from, $slice)) {
-            $checkpoint?->discard();
-        }
+        return $from;
     }
 
     /** An update of the rule view is itself a full rebuild, and saving a rule has usually requested one already. */

@@ -15,6 +15,7 @@ use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
+use IndexerCoordinator\Cron\Slice\ExtensionOrder;
 use IndexerCoordinator\Cron\Slice\RunState;
 use IndexerCoordinator\Cron\Slice\Slices;
 use Throwable;
@@ -32,6 +33,7 @@ final class ViewsPass
     private const MAX_FAILURE = 60;
 
     private const MAX_ERROR_BYTES = 500;
+    private const MAX_STEP_ERROR_BYTES = 150;
 
     /** Seconds after which a run with a backlog does the work of the scheduled run that it keeps out. */
     private const SCHEDULE_INTERVAL = 60;
@@ -77,7 +79,7 @@ final class ViewsPass
         $slices = $this->updateViews($limits);
         $continues = $slices->continues();
         // Postponed views come after all others, so that none of those waits for them.
-        $only = $state->retries > 0 ? $state->only : $this->viewsToResume();
+        $only = $state->retries > 0 ? $state->only : $this->viewsToResume($slices);
         $repeats = $state->retries > 0 || $only !== null;
         $isLast = !$continues && !$repeats;
 
@@ -112,7 +114,7 @@ final class ViewsPass
         } catch (Throwable $error) {
             $this->shop->database->rollBack();
             $this->shop->report($name, $error);
-            $this->state->failed[$name] = $name;
+            $this->state->failed[$name] = Shop::printable($error->getMessage(), self::MAX_STEP_ERROR_BYTES);
         }
     }
 
@@ -128,9 +130,16 @@ final class ViewsPass
         $slices = new Slices($this->shop, $this->views, $queues, $state);
         $updater = new ViewUpdater($this->shop, $this->views, $this->dependencies, $slices, $this->journal, $limits);
         $isLast = $state->retries >= ($this->scheduled ? 2 : 1);
+        $slices->order->begin(function (ViewQueue $queue) use ($updater): void {
+            try {
+                $this->waits->limit($queue->record->postponedSince, fn () => $updater->prepare($queue));
+            } catch (Throwable) {
+                $this->shop->database->rollBack(); // The view meets the same error in its turn.
+            }
+        });
         $failed = false;
         foreach ($queues as $id => $queue) {
-            if (!$this->attempt($updater, $queue, $isLast)) {
+            if (!$this->attempt($updater, $slices->order, $queue, $isLast)) {
                 $slices->order->retry($id);
                 $failed = true;
             }
@@ -141,11 +150,12 @@ final class ViewsPass
     }
 
     /** @return list<string>|null the postponed views that were not tried in this minute, and their dependents */
-    private function viewsToResume(): ?array
+    private function viewsToResume(Slices $slices): ?array
     {
         $ids = [];
         foreach (array_diff_key($this->views->queues, array_flip($this->state->blocked)) as $id => $queue) {
-            if ($queue->record->postponedSince !== null || array_intersect($this->views->before($id), $ids)) {
+            $isWanted = $queue->record->postponedSince !== null || array_intersect($this->views->before($id), $ids);
+            if ($isWanted && !$slices->behindBefore($id)) {
                 $ids[] = $id;
             }
         }
@@ -194,12 +204,16 @@ final class ViewsPass
     }
 
     /** Returns false if the view must be tried again in the next pass. */
-    private function attempt(ViewUpdater $updater, ViewQueue $queue, bool $isLast): bool
+    private function attempt(ViewUpdater $updater, ExtensionOrder $order, ViewQueue $queue, bool $isLast): bool
     {
         $record = $queue->record;
         try {
             $this->waits->limit($record->postponedSince, fn () => $updater->update($queue));
-            $record->postponedSince = $record->lastingError = null;
+            if ($record->lastingError !== null && $order->hasWaited($queue->id)) {
+                $this->state->blocked[] = $queue->id;
+            } else {
+                $record->postponedSince = $record->lastingError = null;
+            }
             $record->save();
             return true;
         } catch (Throwable $error) {
@@ -232,8 +246,8 @@ final class ViewsPass
     private function reportFailures(): bool
     {
         // The node quotes the end of the output, and many slices may have followed the error.
-        foreach ($this->state->slices > 0 ? $this->state->failed : [] as $step) {
-            echo "$step: error: failed earlier in this run\n";
+        foreach ($this->state->failed as $step => $message) {
+            echo "$step: error: failed earlier in this run: $message\n";
         }
         $overdue = $this->repairs->report();
         foreach ($this->postponed() as $id => $queue) {

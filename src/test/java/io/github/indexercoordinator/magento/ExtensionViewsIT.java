@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.PhpRun;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -182,6 +183,101 @@ final class ExtensionViewsIT extends PhpScriptFixture {
 
         assertFollows(SEARCH, FEED);
         assertThat(indexed(SEARCH)).hasSize(5000);
+    }
+
+    @Test
+    void ownFailureStaysReportedWhileItWaits() throws Exception {
+        shop.change(FEED, 7);
+        shop.set("fault-before-" + FEED, "always-throw");
+        scheduledRun();
+        shop.set("time", "1900000120");
+        run(1, PhpScript.UPDATE_VIEWS);
+
+        changeFirst(PRICE, 700);
+        assertThat(run(1, PhpScript.UPDATE_VIEWS)).contains("feed_view: error: not updated");
+        shop.setStatus(PRICE, "working");
+        assertThat(run(1, PhpScript.UPDATE_VIEWS)).contains("feed_view: error: not updated");
+    }
+
+    @Test
+    void passOfAPostponedViewDoesNotOvertakeTheOtherViews() throws Exception {
+        changeProduct(7);
+        shop.set("fault-before-" + PRICE, "always-throw");
+        scheduledRun();
+        shop.set("fault-before-" + PRICE, "");
+        // The first pass stores the waiting views after its last view, which changes product 8.
+        sql("""
+                DELETE FROM m2_flag WHERE flag_code LIKE '%waiting';
+                CREATE TRIGGER stock AFTER INSERT ON m2_flag FOR EACH ROW
+                INSERT INTO m2_cataloginventory_stock_cl (entity_id) SELECT 8 FROM DUAL WHERE NEW.flag_code LIKE '%waiting';
+                CREATE TRIGGER feed AFTER INSERT ON m2_cataloginventory_stock_cl FOR EACH ROW
+                INSERT INTO m2_feed_view_cl (entity_id) VALUES (NEW.entity_id)""");
+
+        scheduledRun();
+        scheduledRun();
+
+        assertThat(shop.trace()).containsSubsequence("index " + STOCK + " 8", "index feed_view 8");
+    }
+
+    @Test
+    void rowThatCommitsLateDoesNotOvertakeItsPrice() throws Exception {
+        MysqlProbe transaction = beginChange(PRICE, 8);
+        transaction.tell("INSERT INTO m2_feed_view_cl (entity_id) VALUES (8)");
+        changeProduct(7);
+        PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS);
+        transaction.tell("COMMIT");
+        release(php);
+
+        assertThat(shop.trace()).containsSubsequence("index " + PRICE + " 8", "index feed_view 8");
+    }
+
+    @Test
+    void lateRowIsIndexedByTheNextRunUnderASteadyFeed() throws Exception {
+        startSteadyFeed();
+        MysqlProbe transaction = beginChange(FEED, 8);
+        changeProduct(7);
+        watchRun();
+        transaction.tell("COMMIT");
+
+        watchRun();
+
+        assertThat(indexed(FEED)).containsExactly(7, 8);
+    }
+
+    @Test
+    void ownRebuildKeepsTheRowsThatWaitForTheCatalog() throws Exception {
+        shop.setStatus(PRICE, "invalid");
+        shop.setStatus("feed", "invalid");
+        PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE, "feed");
+        changeProduct(8);
+        scheduledRun();
+        release(rebuild);
+
+        scheduledRun();
+
+        assertThat(shop.trace()).containsSubsequence("index " + PRICE + " 8", "index feed_view 8");
+    }
+
+    @Test
+    void whenBehindAppliesOnlyAfterTheWait() throws Exception {
+        shop.setStatus(PRICE, "working");
+        changeFirst(FEED, 16);
+        run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+        assertThat(shop.database().state("feed")).isEqualTo("valid");
+
+        shop.setStatus(PRICE, "valid");
+        run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+        assertThat(shop.database().state("feed")).isEqualTo("invalid");
+    }
+
+    @Test
+    void waitsForAViewThatAnotherProcessIsUpdating() throws Exception {
+        sql("UPDATE m2_mview_state SET status = 'working' WHERE view_id = 'catalog_product_price'");
+        changeProduct(8);
+
+        scheduledRun();
+
+        assertThat(indexed(FEED)).isEmpty();
     }
 
     @Test

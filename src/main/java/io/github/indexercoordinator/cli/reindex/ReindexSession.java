@@ -138,17 +138,18 @@ public final class ReindexSession {
             return Optional.of(ExitCode.DONE);
         }
         List<String> jobs = new ArrayList<>();
-        for (IndexerSettings job : scope.jobsFor(notValid(states))) {
-            if (!jobs.isEmpty() && scope.shop().followsCatalog(job.id())) {
-                break; // It may read any index before it, also those of other groups.
-            }
+        List<IndexerSettings> pending = scope.jobsFor(notValid(states));
+        for (IndexerSettings job : pending) {
             // Read before the cancellations, so that a lock that a cancel has freed cannot restart the rebuild.
             List<LockStatus> locks = readLocks(job.lockNames());
             Optional<String> cancellation = followRunsOfGroup(job);
             if (cancellation.isPresent()) {
                 return fail(ExitCode.LOCK_LOST, cancellation.get());
             }
-            if (locks.stream().anyMatch(lock -> lock.holder().isPresent())) {
+            // An extension may read any index before it, also those of other groups.
+            boolean isEarly =
+                    scope.shop().followsCatalog(job.id()) && (pending.indexOf(job) > 0 || !earlierRuns.isEmpty());
+            if (isEarly || locks.stream().anyMatch(lock -> lock.holder().isPresent())) {
                 continue;
             }
             if (DisabledMark.isSet(locks.get(0).ledger())) {

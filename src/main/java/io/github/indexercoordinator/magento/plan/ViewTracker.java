@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 final class ViewTracker implements RunPlan {
     private static final Pattern PROGRESS =
             Pattern.compile("([\\w.-]+): (?:(updating)|(\\d+ changes? indexed in .*)|skipped by Magento .*)");
-    /** Printed after the purge, by a run that fails only because of a postponed view or a skipped repair. */
-    private static final Pattern OVERDUE =
-            Pattern.compile("[\\w. -]+: error: ((not updated|postponed by lock waits) for \\d+ min|skipped repair;).*");
+    /** Printed after the purge, by a run that fails only because of a postponed view or an optional step. */
+    private static final Pattern OVERDUE = Pattern.compile(
+            "[\\w. -]+: error: ((not updated|postponed by lock waits) for \\d+ min|skipped repair;|failed earlier).*");
 
     private static final Pattern POSTPONED =
             Pattern.compile("([\\w.-]+): (postponed to the next scheduled run|waiting for ).*");

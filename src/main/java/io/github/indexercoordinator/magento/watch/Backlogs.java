@@ -52,15 +52,15 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
                 .compose(views -> each(views, 0, slices, found)
                         .compose(done -> new StatesInDatabase(database).readIndexers(indexers))
                         .compose(states -> addAbandoned(states, found)
-                                .map(all -> new Reading(all, waiting(views, states, all, slices)))))
-                .compose(reading -> behindCatalog().map(views -> excuse(reading, views)));
+                                .map(all -> new Reading(all, waiting(views, states, all, slices)))));
     }
 
-    /** The extensions' views that wait for the catalog, as {@code ExtensionOrder.php} lists them. Never fails. */
-    private Future<JsonArray> behindCatalog() {
+    /** Excuses the lag of the views that wait for the catalog, as {@code ExtensionOrder.php} lists them. Never fails. */
+    Future<Reading> excuseWaits(Reading reading) {
         return database.readFlag("waiting")
                 .map(flag -> flag.map(json -> json.getJsonArray("views")).orElseGet(JsonArray::new))
-                .otherwise(new JsonArray());
+                .map(views -> excuse(reading, views))
+                .otherwise(reading);
     }
 
     /** If the wait is too long, the catalog's view has the problem. */

@@ -102,9 +102,22 @@ final class InvalidWatch {
         return taken.compose(came -> {
             if (came) {
                 busy.addAll(indexer.lockNames());
+                if (!followers.contains(indexer.id())
+                        && holdsBackFollowers(
+                                indexer,
+                                read.computeIfAbsent(indexer.id(), locks).result())) {
+                    busy.addAll(followers);
+                }
             }
             return ask(index + 1, wrong, busy, read);
         });
+    }
+
+    /** Followers cannot queue behind an index outside their group, and each would repeat a rebuild that fails. */
+    private static boolean holdsBackFollowers(IndexerSettings job, LockStatus lock) {
+        return job.groups().contains(StandardIndexers.CATALOG_GROUP)
+                ? lock.ledger().last().info().failures().times() > 0
+                : StandardIndexers.CATALOG.contains(job.id());
     }
 
     /** Whether its groups are busy now. */

@@ -14,8 +14,7 @@ public record ShopBacklogs(Supplier<ShopJobs> jobs, ShopDatabase database, Insta
         implements BacklogWatch.Source {
     /** The backlogs of these jobs' views. Fails if the database is unreachable. */
     public Future<Map<String, ViewBacklog>> of(Set<String> names) {
-        return slices().compose(slices -> new Backlogs(jobs.get(), database).of(names, slices))
-                .map(Backlogs.Reading::backlogs);
+        return slices().compose(slices -> read(names, slices)).map(Backlogs.Reading::backlogs);
     }
 
     @Override
@@ -27,9 +26,15 @@ public record ShopBacklogs(Supplier<ShopJobs> jobs, ShopDatabase database, Insta
 
     @Override
     public Future<Backlogs.Reading> backlogs(SliceProgress slices) {
+        return read(jobs.get().configuration().indexers().keySet(), slices);
+    }
+
+    /** Without {@code index_cron}, a list of waiting views is a leftover. */
+    private Future<Backlogs.Reading> read(Set<String> names, SliceProgress slices) {
         ShopJobs current = jobs.get();
-        return new Backlogs(current, database)
-                .of(current.configuration().indexers().keySet(), slices);
+        Backlogs backlogs = new Backlogs(current, database);
+        Future<Backlogs.Reading> reading = backlogs.of(names, slices);
+        return current.indexCron().isPresent() ? reading.compose(backlogs::excuseWaits) : reading;
     }
 
     @Override

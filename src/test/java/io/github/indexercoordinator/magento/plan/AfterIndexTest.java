@@ -256,6 +256,15 @@ final class AfterIndexTest {
         assertThat(warmRuns()).isOne();
     }
 
+    @Test
+    void failedReportDoesNotHoldBackTheDependent() throws Exception {
+        fleet.start(JOBS, "web1");
+
+        finish(begin("web1", CRON, "schedule"), 1, PRICE_UPDATED, "shop report: error: failed earlier in this run: x");
+
+        assertThat(warmRuns()).isOne();
+    }
+
     private Command begin(String node, String job, String source) {
         int runs = fleet.runs().size();
         fleet.job(node, job).trigger(new Trigger(job, Optional.of("t" + runs), source), decision -> {});

@@ -71,8 +71,9 @@ final class BacklogsIT {
     private Backlogs.Reading read() {
         ShopDatabase database = new ShopDatabase(reads::query, reads::change, "m2_");
         SliceProgress slices = answer(SliceProgress.read(database, Instant.ofEpochSecond(1000)));
-        return answer(new Backlogs(database, (indexer, state) -> Future.succeededFuture(held))
-                .of(Set.of(PRICE, "cataloginventory_stock", "customer_grid"), slices));
+        Backlogs backlogs = new Backlogs(database, (indexer, state) -> Future.succeededFuture(held));
+        return answer(backlogs.of(Set.of(PRICE, "cataloginventory_stock", "customer_grid"), slices)
+                .compose(backlogs::excuseWaits));
     }
 
     private static Map<String, ViewBacklog> price(long changes, Fault... faults) {

@@ -167,6 +167,23 @@ final class InvalidWatchTest {
     }
 
     @Test
+    void followerWaitsForACatalogIndexOutsideItsGroup() {
+        marked("invalid", "feed", "catalog_product_flat");
+        InvalidWatch extended = new InvalidWatch(
+                List.of(indexer("feed", "catalog"), indexer("catalog_product_flat", "flat")),
+                List.of("feed"),
+                new Shop(),
+                Set::of,
+                lock -> Future.succeededFuture(status(lock)),
+                this::ask,
+                () -> NOW);
+
+        assertThat(extended.look().succeeded()).isTrue();
+
+        assertThat(asked).containsExactly("catalog_product_flat 2026-11-30T10:00Z");
+    }
+
+    @Test
     void disabledIndexerIsNotTriggered(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), """
                 defaults: { command: [bin/magento, "indexer:reindex", "{indexer}"] }
