@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
@@ -34,6 +35,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
         shop.set("fault-caller", "always-throw");
     }
 
+    @CanIgnoreReturnValue
     private String failingWatchRun() throws Exception {
         return run(1, PhpScript.UPDATE_VIEWS, "--views-only");
     }

@@ -24,7 +24,8 @@ final class LeftoverMarks implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(LeftoverMarks.class);
     private static final String REMEDY =
             "this run may have left a view or an index marked as working, which Magento's cron skips;"
-                    + " if no node will run this job again, wait until nothing is indexing, then run bin/magento indexer:reset";
+                    + " if no node will run this job again, follow \"Go back to Magento's cron\" in docs/magento.md,"
+                    + " which says when to run bin/magento indexer:reset";
 
     private final RunPlan plan;
     private final StatesInDatabase states;

@@ -40,7 +40,7 @@ public final class DoctorReading {
     private final Map<String, Duration> clocks = new LinkedHashMap<>();
     private Optional<MagentoModule.Extensions> lastRun = Optional.empty();
 
-    /** @param lastRun what the last scheduled run of {@code index_cron} has found in the shop */
+    /** The findings, and what the last scheduled run of {@code index_cron} has found in the shop */
     public record Result(List<Finding> findings, Optional<MagentoModule.Extensions> lastRun) {}
 
     public DoctorReading(Configuration configuration, StoreConnections stores, MagentoModule shop) {
