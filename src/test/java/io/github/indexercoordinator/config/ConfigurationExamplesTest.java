@@ -83,7 +83,9 @@ final class ConfigurationExamplesTest {
                 "",
                 List.of(),
                 List.of("bin/magento"),
-                discover ? Map.of("catalog_product_price", Optional.of("catalog")) : Map.of(),
+                discover
+                        ? Map.of("catalog_product_price", Optional.of("catalog"), "blog_search", Optional.empty())
+                        : Map.of(),
                 Map.of(),
                 List.of());
     }
