@@ -103,6 +103,10 @@ public final class CronExpression {
     }
 
     private static Duration interval(String text) throws UnfitException {
+        if (text.matches("(?i)PT(?=\\d)(\\d{1,4}H)?(\\d{1,4}M)?(\\d{1,6}S)?")) {
+            Duration meant = interval(Duration.parse(text).toSeconds() + "s");
+            throw new UnfitException("@every takes no ISO duration; write \"@every " + Durations.show(meant) + '"');
+        }
         try {
             Duration interval = Durations.read(text);
             if (interval.compareTo(SHORTEST_INTERVAL) >= 0 && interval.toNanosPart() == 0) {
@@ -132,6 +136,9 @@ public final class CronExpression {
             return "must be exactly one of " + String.join(", ", new TreeSet<>(NICKNAMES.keySet()))
                     + ", @every DURATION, or five fields";
         }
+        if (fields.length == 1 && fields[0].equals("-")) {
+            return "must not be \"-\"; for a job that runs only when it is triggered, use the empty schedule \"\"";
+        }
         if (fields[0].contains("TZ=")) {
             return "must not include a time zone; set scheduleZone instead";
         }
@@ -144,7 +151,22 @@ public final class CronExpression {
                 + fields.length + (fields.length > 5 ? "; leave out seconds, year, user and command" : "")
                 + (fields.length == 6 || fields.length == 7
                         ? ". Quartz numbers weekdays differently, so write their names. For an interval from 5s, use @every"
+                                + explainOtherDays(fields)
                         : "");
+    }
+
+    /** How the days of a Spring or Quartz expression change without its seconds and year. */
+    private static String explainOtherDays(String[] fields) {
+        String explanation = "";
+        if (!fields[3].equals("*") && !fields[5].equals("*")) {
+            explanation +=
+                    ". Spring requires both the day and the weekday to match, but here either is enough, so the job"
+                            + " would run on more days; restrict one field, and test the other in the job";
+        }
+        if (fields.length == 7 && fields[6].matches("(\\d{4}|\\*/).*")) {
+            explanation += ". Without the year, it runs every year";
+        }
+        return explanation;
     }
 
     /** The expression that has the same times as one of Spring or Quartz, if there is one. */
@@ -158,7 +180,12 @@ public final class CronExpression {
             int step = 60 / seconds.cardinality();
             boolean isRegular =
                     step * seconds.cardinality() == 60 && seconds.stream().allMatch(second -> second % step == 0);
-            // Spring and Quartz number the weekdays differently, and Spring requires both day fields to match.
+            CronPattern pattern = new CronPattern(rest.split(" ", -1));
+            if (isRegular && step == 60 && pattern.restrictsBothDays() && !fields[5].contains("/")) {
+                // Only Spring allows both day fields. It requires both to match, and numbers weekdays as cron does.
+                return new ScheduleAdvice(pattern).onBothDays();
+            }
+            // Spring and Quartz number the weekdays differently.
             boolean sameDays = fields[5].equals("*") || (fields[3].equals("*") && !fields[5].matches("(.*[^#])?\\d.*"));
             if (!isRegular || !sameDays || (step < 60 && !rest.equals("* * * * *"))) {
                 return Optional.empty();

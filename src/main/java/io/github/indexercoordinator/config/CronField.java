@@ -5,6 +5,8 @@ import java.util.BitSet;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The five fields of a cron expression, in order. */
@@ -53,7 +55,9 @@ enum CronField {
             values.set(LAST_DAY);
         } else if (this == DAY && UNSUPPORTED_DAY.matcher(text).matches()) {
             throw invalid(
-                    text, "is not supported; write L for the last day of the month, or MON#1 or FRIL as the weekday");
+                    text,
+                    "is not supported; run daily and test the date in the job. L (the last day of the month)"
+                            + " and weekdays such as MON#1 or FRIL work, but select different days");
         } else if (this == WEEKDAY && nth.matches()) {
             values.set(nthWeekday(text, nth.group("day"), nth.group("nth")));
         } else {
@@ -106,11 +110,25 @@ enum CronField {
             to = to == 0 && from > 0 ? 7 : to;
         }
         if (from > to) {
-            throw invalid(text, "runs backwards; write %d-%d,%d-%d".formatted(from, max, min, to));
+            throw invalid(text, "runs backwards; write " + wrapped(from, to, step));
         }
         for (int value = from; value <= to; value += step) {
             values.set(this == WEEKDAY && value == 0 ? 7 : value);
         }
+    }
+
+    private String wrapped(int from, int to, int step) {
+        if (step == 1) {
+            return "%d-%d,%d-%d".formatted(from, max, min, to);
+        }
+        return IntStream.iterate(from, value -> value <= to + size(), value -> value + step)
+                .mapToObj(value -> String.valueOf(min + (value - min) % size()))
+                .collect(Collectors.joining(","));
+    }
+
+    /** The number of different values. */
+    int size() {
+        return this == WEEKDAY ? 7 : max - min + 1;
     }
 
     private int value(String text) throws UnfitException {

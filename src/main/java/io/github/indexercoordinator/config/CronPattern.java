@@ -47,12 +47,35 @@ final class CronPattern {
         if ((CronField.DAY.hasCalendarForm(day.values) && !weekday.isUnrestricted())
                 || (CronField.WEEKDAY.hasCalendarForm(weekday.values) && !day.isUnrestricted())) {
             throw new UnfitException(
-                    "with L or #, the other day field must be *; to combine days, write a list of schedules");
+                    "with L or #, the other day field must be *; to combine days, write a list of schedules,"
+                            + " which runs on the days of either");
         }
         if (calendarCycle().noneMatch(this::matches)) {
             throw new UnfitException(
                     Types.quote(String.join(" ", fields)) + " never runs because that date does not exist");
         }
+    }
+
+    String text(CronField kind) {
+        return field(kind).text();
+    }
+
+    BitSet values(CronField kind) {
+        return (BitSet) field(kind).values().clone();
+    }
+
+    private Field field(CronField kind) {
+        return switch (kind) {
+            case MINUTE -> minute;
+            case HOUR -> hour;
+            case DAY -> day;
+            case MONTH -> month;
+            case WEEKDAY -> weekday;
+        };
+    }
+
+    boolean restrictsBothDays() {
+        return !day.isUnrestricted() && !weekday.isUnrestricted();
     }
 
     private static Stream<LocalDate> calendarCycle() {
@@ -76,7 +99,7 @@ final class CronPattern {
     }
 
     private boolean matches(LocalDate date) {
-        return (day.isUnrestricted() || weekday.isUnrestricted()) ? matchesBothDays(date) : matchesEitherDay(date);
+        return restrictsBothDays() ? matchesEitherDay(date) : matchesBothDays(date);
     }
 
     private boolean matchesBothDays(LocalDate date) {
@@ -102,8 +125,7 @@ final class CronPattern {
 
     /** Debian's cron requires both day fields to match as soon as one starts with a star, even with a step. */
     boolean cronSelectsDifferentDays() {
-        return !day.isUnrestricted()
-                && !weekday.isUnrestricted()
+        return restrictsBothDays()
                 && (day.startsWithStar() || weekday.startsWithStar())
                 && calendarCycle().anyMatch(date -> matchesEitherDay(date) != matchesBothDays(date));
     }

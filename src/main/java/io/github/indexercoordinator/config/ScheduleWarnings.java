@@ -14,15 +14,21 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
 
     void check(Collection<IndexerSettings> jobs) {
         for (IndexerSettings job : jobs) {
-            job.schedules().forEach(schedule -> checkWeekdays(job, Schema.SCHEDULE, schedule));
-            job.policy().expectSchedules().forEach(schedule -> checkWeekdays(job, Schema.EXPECT_SCHEDULE, schedule));
+            job.schedules().forEach(schedule -> checkExpression(job, Schema.SCHEDULE, schedule));
+            job.policy().expectSchedules().forEach(schedule -> checkExpression(job, Schema.EXPECT_SCHEDULE, schedule));
         }
         if (!WINTER_AND_SUMMER.stream().map(hostZone.getRules()::getOffset).allMatch(ZoneOffset.UTC::equals)) {
             checkZone(jobs);
         }
     }
 
-    private void checkWeekdays(IndexerSettings job, Key<?> key, Schedule schedule) {
+    private void checkExpression(IndexerSettings job, Key<?> key, Schedule schedule) {
+        // Correcting only an expectation would not change when the job runs.
+        String source = key.equals(Schema.EXPECT_SCHEDULE) ? ". First correct whatever starts the job" : "";
+        schedule.expression().alternatives().stream()
+                .flatMap(pattern -> new ScheduleAdvice(pattern).warnings().stream())
+                .forEach(warning -> values.warn(
+                        values.origin(job.id(), key), "\"%s\" %s%s".formatted(schedule.expression(), warning, source)));
         schedule.expression()
                 .withQuartzWeekdays()
                 .ifPresent(corrected -> values.warn(

@@ -1,0 +1,115 @@
+package io.github.indexercoordinator.config;
+
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.time.DayOfWeek;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Finds what the author of five valid cron fields cannot have meant, and the form that they probably wanted. */
+record ScheduleAdvice(CronPattern pattern) {
+
+    private static final Pattern STEP = Pattern.compile("/(\\d+)");
+    private static final Map<CronField, String> UNITS =
+            Map.of(CronField.MINUTE, "m", CronField.HOUR, "h", CronField.DAY, "d", CronField.WEEKDAY, "d");
+
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        // Where cron differs, the schedule has a warning already.
+        if (pattern.restrictsBothDays() && !pattern.cronSelectsDifferentDays()) {
+            adviceForWeek()
+                    .ifPresent(advice -> warnings.add(
+                            "runs on each of these days of the month, and also on that weekday in every week; "
+                                    + advice));
+        }
+        for (CronField field : CronField.values()) {
+            STEP.matcher(pattern.text(field))
+                    .results()
+                    .map(step -> Integer.parseInt(step.group(1)))
+                    .filter(step -> step > field.size())
+                    .forEach(step -> warnings.add(
+                            "has a step of %d, which exceeds the %s field and selects only its first value; %s"
+                                    .formatted(
+                                            step, field.name().toLowerCase(Locale.ROOT), adviceForStep(field, step))));
+        }
+        return warnings;
+    }
+
+    /** The expression for the dates on which both day fields match, if the days are whole weeks of the month. */
+    Optional<String> onBothDays() {
+        BitSet days = pattern.values(CronField.DAY);
+        List<Integer> weeks =
+                days.stream().map(ScheduleAdvice::weekOf).distinct().boxed().toList();
+        boolean areWhole = IntStream.rangeClosed(1, 31).allMatch(day -> days.get(day) == weeks.contains(weekOf(day)));
+        return areWhole
+                ? Optional.of(withDays(
+                        "*", weeks.stream().map(week -> weekdays("#" + week)).collect(Collectors.joining(","))))
+                : Optional.empty();
+    }
+
+    private static int weekOf(int day) {
+        return (day + 6) / 7;
+    }
+
+    private Optional<String> adviceForWeek() {
+        Optional<String> exact = onBothDays();
+        if (exact.isPresent()) {
+            return Optional.of("to run only when both match, write \"%s\"".formatted(exact.get()));
+        }
+        BitSet days = pattern.values(CronField.DAY);
+        int first = days.nextSetBit(0);
+        int length = days.nextClearBit(first) - first;
+        if (length >= 7 && first >= 22 && days.get(30)) {
+            return Optional.of("for the last one of the month, which can fall outside these days, write \"%s\""
+                    .formatted(withDays("*", weekdays("L"))));
+        }
+        return length == 7
+                ? Optional.of("to run only when both match, write \"%s\" and test the weekday in the job"
+                        .formatted(withDays(pattern.text(CronField.DAY), "*")))
+                : Optional.empty();
+    }
+
+    private String weekdays(String suffix) {
+        return pattern.values(CronField.WEEKDAY).stream()
+                .mapToObj(day -> DayOfWeek.of(day).name().substring(0, 3) + suffix)
+                .collect(Collectors.joining(","));
+    }
+
+    private String withDays(String day, String weekday) {
+        return String.join(
+                " ",
+                pattern.text(CronField.MINUTE),
+                pattern.text(CronField.HOUR),
+                day,
+                pattern.text(CronField.MONTH),
+                weekday);
+    }
+
+    private String adviceForStep(CronField field, int step) {
+        String interval = "@every " + step + UNITS.get(field);
+        if (!UNITS.containsKey(field) || !isValid(interval)) {
+            return "no schedule has that interval, so remove the step and test the date in the job";
+        }
+        boolean restrictsOthers = EnumSet.complementOf(EnumSet.of(field)).stream()
+                .anyMatch(other -> !pattern.text(other).equals("*"));
+        return "for that interval, write \"%s\"".formatted(interval)
+                + (restrictsOthers
+                        ? ", which ignores the other fields, so it can run on other days and at other times"
+                        : "");
+    }
+
+    private static boolean isValid(String interval) {
+        try {
+            return CronExpression.parse(interval).interval().isPresent();
+        } catch (UnfitException tooLong) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.github.indexercoordinator.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Schedules that their author cannot have meant, and the forms that warnings and errors suggest. */
+final class ScheduleAdviceTest {
+
+    @TempDir
+    Path folder;
+
+    private List<String> warningsOf(String schedule) {
+        return new LoadedConfiguration(folder)
+                .of("jobs: { feed: { command: [work], directory: ., scheduleZone: UTC, schedule: '%s' } }"
+                        .formatted(schedule))
+                .warnings();
+    }
+
+    private static long slotsIn2027(String text) throws Exception {
+        CronExpression expression = CronExpression.parse(text);
+        LocalDateTime first = expression.next(LocalDateTime.of(2026, 12, 31, 23, 59));
+        return Stream.iterate(first, time -> time.getYear() == 2027, expression::next)
+                .count();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        0 9 1-7 * MON           | 124  | 0 9 * * MON#1       | 12
+        0 9 1,2,3,4,5,6,7 * 0   | 124  | 0 9 * * SUN#1       | 12
+        0 9 8-14,22-28 * 2      | 196  | 0 9 * * TUE#2,TUE#4 | 24
+        0 9 15-21 6 sat,sun     | 13   | 0 9 * 6 SAT#3,SUN#3 | 2
+        0 9 25-31 1 FRI         | 11   | 0 9 * 1 FRIL        | 1
+        */90 * * * *            | 8760 | @every 90m          | 5840
+        0-59/120 * * * *        | 8760 | @every 120m         | 4380
+        0 */120 * * *           | 365  | @every 120h         | 73
+        0 0 */73 * *            | 12   | @every 73d          | 5
+        """)
+    void scheduleKeepsItsMeaningAndGetsTheRightForm(String written, long slots, String suggested, long meant)
+            throws Exception {
+        assertThat(warningsOf(written)).singleElement().asString().contains('"' + suggested + '"');
+        assertThat(slotsIn2027(written)).isEqualTo(slots);
+        assertThat(slotsIn2027(suggested)).isEqualTo(meant);
+        assertThat(warningsOf(suggested)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        0 9 2-8 * TUE       | write "0 9 2-8 * *" and test the weekday in the job
+        0 9 25-31 * FRI     | can fall outside these days
+        */90 9-17 * * 1-5   | ignores the other fields, so it can run on other days
+        0 0 1 */18 *        | test the date in the job
+        0 3 1-7 * */7       | cron would require both
+        """)
+    void warningSaysIfNoFormIsExact(String written, String advice) {
+        assertThat(warningsOf(written)).singleElement().asString().contains(advice);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"*/60 * * * *", "0 */24 * * *", "0 0 1 */12 *", "0 0 * * */7", "30 4 1,15 * 5", "0 9 1-7 * *"})
+    void plausibleScheduleGetsNoWarning(String written) {
+        assertThat(warningsOf(written)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        0 0 9 1-7 * MON     | write "0 9 * * MON#1"
+        0 0 9 8-14 * 5      | write "0 9 * * FRI#2"
+        0 0 4 13 * FRI      | would run on more days
+        15 0 9 1-7 * MON    | would run on more days
+        0 0 9 1 1 ? 2030    | it runs every year
+        0 4 L-3 * *         | select different days
+        0 4 L * MON         | runs on the days of either
+        0 4 * * FRI-TUE/2   | write 5,0,2
+        0 22-4/3 * * *      | write 22,1,4
+        -                   | empty schedule
+        @every PT1H30M      | write "@every 90m"
+        """)
+    void errorSuggestsTheSameDaysOrSaysThatTheyDiffer(String written, String advice) {
+        assertThatThrownBy(() -> CronExpression.parse(written)).hasMessageContaining(advice);
+    }
+}
