@@ -82,7 +82,14 @@ record StoreUri(String scheme, String expected) {
         if (text.isEmpty()) {
             return text;
         }
-        ServerUri uri = MYSQL.read("", text);
+        try {
+            return checkedMysql(MYSQL.read("", text));
+        } catch (UnfitException refusal) {
+            throw JdbcUrl.explain(text).map(UnfitException::new).orElse(refusal);
+        }
+    }
+
+    private static String checkedMysql(ServerUri uri) throws UnfitException {
         if (uri.user().isEmpty()) {
             throw new UnfitException(MYSQL.expected + "; the user is missing");
         }

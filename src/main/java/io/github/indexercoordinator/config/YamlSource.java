@@ -157,6 +157,8 @@ final class YamlSource {
             value(key.get(), path, place, node);
         } else if (Schema.isSection(schemaPath)) {
             section(node, schemaPath, path);
+        } else if (path.matches("mysql\\.user(name)?")) {
+            faults.add(place, path, "unknown key; put the user in mysql.uri, as in mysql://" + JdbcUrl.GENERAL_FORM);
         } else {
             faults.add(place, path, "unknown key; " + proposal(name, section, faults.asWritten(path)));
         }

@@ -237,7 +237,7 @@ public final class NodeVerticle extends VerticleBase {
         if (!StoreConnections.hasSharedStore(configuration.current())) {
             LOG.warn("no lock store is configured: locks are kept in memory and exclude no other node");
         } else if (configuration.current().redis().topology() == Topology.NONE) {
-            LOG.warn("no Redis is configured (redis.topology is none): triggers must be sent to a node directly,"
+            LOG.info("no Redis is configured (redis.topology is none): triggers must be sent to a node directly,"
                     + " and events are not shared between nodes");
         }
     }

@@ -1,0 +1,59 @@
+package io.github.indexercoordinator.config;
+
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Explains why a driver's URL is no {@code mysql.uri}. Its options are never dropped, because some require TLS. */
+final class JdbcUrl {
+
+    static final String GENERAL_FORM = "USER@HOST:3306/DATABASE";
+
+    /** With any further @, a part of the password could pass for the host or the database. */
+    private static final Pattern QUOTABLE = Pattern.compile("[A-Za-z2:]+://(?:(?<user>[\\w.-]+)(?::[^@/?]*)?@)?"
+            + "(?<database>[\\w.-]+(?::\\d+)?/[\\w.$-]+)(?:\\?[^@]*)?");
+
+    private static final Pattern USER_OPTION = Pattern.compile("[?&]user=([\\w.-]+)(?:&|$)");
+    private static final Pattern WANTS_TLS =
+            Pattern.compile("^mysqls:|^r2dbcs:|[?&]((use|require)?ssl=(true|yes|1)|ssl-?mode=(required|verify|trust))");
+
+    private JdbcUrl() {}
+
+    /** Empty unless the refused text looks like a driver's URL. The message never has the password. */
+    static Optional<String> explain(String refused) {
+        String url = refused.strip();
+        String lower = url.toLowerCase(Locale.ROOT);
+        boolean hasOptions = lower.matches("(?s).*\\?(?!socket=)[\\w.-]+=.*");
+        String fault;
+        if (lower.matches("(?s)(jdbc|r2dbcs?):([\\w-]+:)*(mysql|mariadb):.*")) {
+            fault = (lower.startsWith("jdbc") ? "is a JDBC URL" : "is an R2DBC URL")
+                    + ", but the node has its own client";
+        } else if (lower.matches("(?s)(jdbc|r2dbcs?|postgres(ql)?):.*")) {
+            String name = lower.matches("(?s)(\\w+:)?postgres.*") ? "PostgreSQL" : "this driver URL's database";
+            return Optional.of(name + " is not supported; keep the locks in Redis, or in MySQL or MariaDB with mysql://"
+                    + GENERAL_FORM + " and mysql.password");
+        } else if (hasOptions && lower.matches("(?s)mysqls?://.*")) {
+            fault = "has options, as a JDBC URL does";
+        } else {
+            return Optional.empty();
+        }
+        String scheme = WANTS_TLS.matcher(lower).find() ? "mysqls" : "mysql";
+        return Optional.of(
+                "%s; write %s://%s and put the password in mysql.password".formatted(fault, scheme, address(url))
+                        + (hasOptions
+                                ? ". The options after ? are not supported; TLS is set with mysqls:// and mysql.tls"
+                                : ""));
+    }
+
+    private static String address(String url) {
+        Matcher parts = QUOTABLE.matcher(url);
+        if (!parts.matches()) {
+            return GENERAL_FORM;
+        }
+        Matcher option = USER_OPTION.matcher(url);
+        String user = Objects.requireNonNullElse(parts.group("user"), option.find() ? option.group(1) : "USER");
+        return user + "@" + parts.group("database");
+    }
+}
