@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -38,6 +39,15 @@ public record CronHost(String user, Map<String, String> homes, ZoneId zone, bool
     /** The same server, for the crontab of a different user. */
     public CronHost forUser(String owner) {
         return new CronHost(owner, homes, zone, isCronie);
+    }
+
+    /** The times at which cron starts a line; empty if a schedule cannot express them. */
+    public Optional<Timetable> timesOf(Crontab.Entry entry) {
+        try {
+            return Optional.of(Timetable.parse(entry.times(), zoneOf(entry)));
+        } catch (UnfitException untranslatable) {
+            return Optional.empty();
+        }
     }
 
     String userOf(Crontab.Entry entry) {

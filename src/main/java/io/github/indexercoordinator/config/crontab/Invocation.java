@@ -2,6 +2,9 @@ package io.github.indexercoordinator.config.crontab;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.command.ShellLine;
+import io.github.indexercoordinator.config.host.FileAccess;
+import java.io.File;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +12,7 @@ import java.util.Optional;
 
 /**
  * A call of a program, in a form that is equal for a job and for a crontab line that does the same work. Wrappers,
- * interpreters, redirections and options such as {@code --quiet} are left out.
+ * interpreters, redirections and options such as {@code --quiet} are left out. Symbolic links are resolved.
  *
  * @param program its absolute path, or its name if it is on the search path and works the same in any directory
  */
@@ -36,29 +39,51 @@ public record Invocation(String program, List<String> arguments) {
     }
 
     /** One for each step. */
-    private static List<Invocation> all(List<Step> steps, String start, Map<String, String> variables) {
+    static List<Invocation> all(List<Step> steps, String start, Map<String, String> variables) {
         List<Invocation> calls = new ArrayList<>();
-        String directory = start;
-        for (Step step : steps) {
+        List<String> directories = directories(steps, start, variables);
+        for (int at = 0; at < steps.size(); at++) {
+            Step step = steps.get(at);
             List<String> words = step.words().stream()
                     .map(word -> CronCommand.expand(word, variables))
                     .toList();
-            if (step.path().equals("cd") && words.size() > 1) {
-                directory = resolve(directory, words.get(1));
-            }
             String program = words.stream().findFirst().orElse("").replaceFirst("^(/usr|/usr/local)?/s?bin/", "");
             boolean inDirectory = program.contains("/")
                     || step.isFramework()
                     || (step.isInterpreted() && !step.path().startsWith("/"))
                     || (Programs.isSystemTool(step) && words.stream().skip(1).noneMatch(word -> word.startsWith("/")));
             calls.add(new Invocation(
-                    inDirectory ? resolve(directory, program) : program,
+                    inDirectory ? locate(directories.get(at), program) : program,
                     words.stream()
                             .skip(1)
                             .filter(word -> !word.matches(VERBOSITY))
                             .toList()));
         }
         return calls;
+    }
+
+    /** The working directory after each step. */
+    static List<String> directories(List<Step> steps, String start, Map<String, String> variables) {
+        List<String> directories = new ArrayList<>();
+        String directory = start;
+        for (Step step : steps) {
+            if (step.path().equals("cd") && step.words().size() > 1) {
+                directory = resolve(directory, CronCommand.expand(step.words().get(1), variables));
+            }
+            directories.add(directory);
+        }
+        return directories;
+    }
+
+    /** The real path as far as it exists. The file keeps its name, by which a program may choose its task. */
+    static String locate(String directory, String path) {
+        File file = new File(resolve(directory, path));
+        try {
+            return FileAccess.to(file)
+                    .call(() -> new File(file.getCanonicalFile().getParent(), file.getName()).getPath());
+        } catch (IOException unresolvable) {
+            return file.getPath();
+        }
     }
 
     /** Works on the text, because a line may contain characters that a {@code Path} refuses. */

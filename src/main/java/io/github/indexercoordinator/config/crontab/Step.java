@@ -87,7 +87,7 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
     }
 
     /** The line that these words pass to a shell, directly or through {@code su}. */
-    private static Optional<String> innerLine(List<String> words) {
+    static Optional<String> innerLine(List<String> words) {
         int line = words.indexOf("-c") + 1;
         // With -u, runuser starts a program, to which the -c belongs.
         boolean throughSu = line < words.size()

@@ -1,44 +1,35 @@
 package io.github.indexercoordinator.node.doctor;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.crontab.CronHost;
 import io.github.indexercoordinator.config.crontab.Crontab;
 import io.github.indexercoordinator.config.crontab.CrontabFile;
-import io.github.indexercoordinator.config.crontab.Invocation;
 import io.github.indexercoordinator.config.host.FileContent;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Finds the crontab lines that run a job's command without its lock. It quotes no line, which may hold a secret. */
+/** Compares this server's crontabs with the jobs. It quotes no line, which may hold a secret. */
 public final class CrontabChecks {
-    private static final String SUBJECT = "cron";
+    static final String SUBJECT = "cron";
     private static final int TIMEOUT_SECONDS = 5;
 
     private final CronHost host;
-    private final Map<Invocation, List<String>> jobs = new HashMap<>();
+    private final CrontabLineChecks lineChecks;
     private final List<String> read = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
 
     CrontabChecks(Configuration configuration, CronHost host) {
         this.host = host;
-        for (IndexerSettings job : configuration.indexers().values()) {
-            if (job.policy().enabled()) {
-                Invocation.of(job)
-                        .ifPresent(call -> jobs.computeIfAbsent(call, any -> new ArrayList<>())
-                                .add(job.id()));
-            }
-        }
+        lineChecks = new CrontabLineChecks(configuration);
     }
 
     /** Checks the system's crontabs and those of all users, as far as this user may read them. */
@@ -104,15 +95,7 @@ public final class CrontabChecks {
     private void check(String source, List<Crontab.Line> lines, CronHost owner) {
         read.add(source);
         for (Crontab.Line line : lines) {
-            line.entry().stream()
-                    .flatMap(entry -> Invocation.of(entry, owner).stream())
-                    .flatMap(call -> jobs.getOrDefault(call, List.of()).stream())
-                    .distinct()
-                    .forEach(job -> findings.add(Finding.warning(
-                            SUBJECT,
-                            line.place() + " runs the command of " + job + " without its lock",
-                            "remove the line, also from any tool that deploys it, or put indexer-coordinator exec "
-                                    + job + " -- before its command")));
+            line.entry().ifPresent(entry -> findings.addAll(lineChecks.of(line.place(), entry, owner)));
         }
     }
 
