@@ -11,6 +11,10 @@ import java.util.function.Predicate;
  * @param correction follows the message; it may contain secrets, and is masked in {@link Configuration#warnings()}
  */
 public record Warning(Kind kind, String path, String message, String correction) {
+    /** Ends each remedy that moves the locks, because nodes with different stores do not exclude each other. */
+    public static final String STOP_NODES_FIRST =
+            "; stop all nodes before you change the lock stores (docs/reference/operations.md)";
+
     /** The first four are reported by a Magento {@link Installation}. */
     public enum Kind {
         UNREADABLE_MAGENTO_FILE,

@@ -308,7 +308,8 @@ final class MagentoConfigurationTest {
                         "mind this",
                         "redis.uris: Magento keeps its cache in database 0 of localhost:6379, which also holds the locks."
                                 + " cache:flush deletes them and lets runs overlap;"
-                                + " use a separate database or, preferably, a separate server",
+                                + " use a separate database or, preferably, a separate server;"
+                                + " stop all nodes before you change the lock stores (docs/reference/operations.md)",
                         "redis.uris: Magento keeps its sessions in database 2 of 127.0.0.1:6379, the server that"
                                 + " holds the locks. To keep it from evicting them, set maxmemory-policy to noeviction"
                                 + " (see \"doctor\")"),

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.doctor;
 
+import io.github.indexercoordinator.config.Warning;
 import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.RedisVersion;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public final class RedisChecks {
             return Finding.problem(
                     REDIS,
                     "more than 90% of maxmemory is in use; a full Redis rejects every lock",
-                    "raise maxmemory, or use a separate server for the locks");
+                    "raise maxmemory, or use a separate server for the locks" + Warning.STOP_NODES_FIRST);
         }
         if (policy.get().equals("noeviction")) {
             return Finding.ok(REDIS, "keys are never evicted (maxmemory-policy noeviction)");
@@ -49,7 +50,7 @@ public final class RedisChecks {
         return Finding.warning(
                 REDIS,
                 "maxmemory-policy is " + policy.get() + ": a running job's lock can be evicted" + unlimited,
-                "set maxmemory-policy noeviction, or use a separate server for the locks");
+                "set maxmemory-policy noeviction, or use a separate server for the locks" + Warning.STOP_NODES_FIRST);
     }
 
     private static Finding persistence(RedisFacts facts, boolean redlock) {
@@ -67,7 +68,11 @@ public final class RedisChecks {
                 : Finding.warning(
                         REDIS,
                         "appendonly is off: a crash loses the locks and history written since the last snapshot",
-                        "set appendonly yes" + (redlock ? "" : ", or configure MySQL with mysql.required: true"));
+                        "set appendonly yes on the running server (CONFIG SET appendonly yes, then CONFIG REWRITE),"
+                                + " because a restart with only the file changed loses all data"
+                                + (redlock
+                                        ? ""
+                                        : ". Or configure MySQL with mysql.required: true" + Warning.STOP_NODES_FIRST));
     }
 
     private static Finding permissions(RedisFacts facts) {
@@ -89,7 +94,8 @@ public final class RedisChecks {
     }
 
     private static Optional<Finding> neighbours(RedisFacts facts) {
-        String separate = "use a separate server for the locks, or at least a different database number in redis.uris";
+        String separate = "use a separate server for the locks, or at least a different database number in redis.uris"
+                + Warning.STOP_NODES_FIRST;
         return switch (facts.magentoKeys()) {
             case NONE -> Optional.empty();
             case CACHE ->

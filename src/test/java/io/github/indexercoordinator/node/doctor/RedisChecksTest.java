@@ -75,6 +75,24 @@ final class RedisChecksTest {
         assertTrue(troubles.stream().allMatch(finding -> finding.grade() == Grade.WARNING), troubles::toString);
     }
 
+    @Test
+    void appendOnlyIsEnabledWithoutARestart() {
+        assertThat(troubles(HEALTHY.replace("aof_enabled:1", "aof_enabled:0"))
+                        .get(0)
+                        .advice())
+                .contains("CONFIG SET appendonly yes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"maxmemory:100\nused_memory:95\nmaxmemory_policy:noeviction", "maxmemory_policy:allkeys-lru"})
+    void locksAreMovedOnlyWhileAllNodesAreStopped(String memory) {
+        Map<String, String> info = RedisFacts.read(memory + "\naof_enabled:0");
+        assertThat(troubles(new RedisFacts("r:1", info, Optional.of(List.of()), MagentoKeys.CACHE)))
+                .hasSize(3)
+                .allSatisfy(finding -> assertThat(finding.advice()).contains("stop all nodes"));
+    }
+
     private static List<Finding> troubles(String info) {
         return troubles(new RedisFacts("r:1", RedisFacts.read(info), Optional.of(List.of()), MagentoKeys.NONE));
     }
