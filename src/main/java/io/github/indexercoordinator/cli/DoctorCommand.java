@@ -81,9 +81,10 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         Map<String, String> environment = root.host().environment();
         Redactor redactor = new Redactor(configuration, environment);
         String caller = System.getProperty("user.name", "?");
-        String nodeUser = socketOwner(configuration).orElse(caller);
-        CommandChecks checks =
-                new CommandChecks(environment.getOrDefault("PATH", ""), nodeUser, nodeUser.equals(caller));
+        Optional<String> owner = socketOwner(configuration);
+        String nodeUser = owner.orElse(caller);
+        CommandChecks checks = new CommandChecks(
+                environment.getOrDefault("PATH", ""), nodeUser, nodeUser.equals(caller), owner.isEmpty());
         return Stream.concat(
                         checks.of(configuration).stream(), JobChecks.of(configuration, checks.asNodeUser()).stream())
                 .map(found -> found.grade() == Grade.OK

@@ -28,10 +28,11 @@ import java.util.stream.Collectors;
  * @param searchPath the value of {@code PATH} that a node would be started with
  * @param user the node's user
  * @param asNodeUser whether this process has that user's access to files
+ * @param userIsAssumed whether {@code user} is only the caller, because the node's user is unknown
  */
-public record CommandChecks(String searchPath, String user, boolean asNodeUser) {
+public record CommandChecks(String searchPath, String user, boolean asNodeUser, boolean userIsAssumed) {
     public CommandChecks(String searchPath, String user) {
-        this(searchPath, user, true);
+        this(searchPath, user, /* asNodeUser= */ true, /* userIsAssumed= */ false);
     }
 
     /** @param unknownEnvironment why the job's env files could not be read, which may set the search path */
@@ -182,7 +183,10 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser) 
                 owner(file).filter(name -> ofTheShop(start) && !name.equals(user) && !name.equals("root"));
         return owner.map(name -> Finding.warning(
                         "command",
-                        file + " belongs to " + name + ", but the node's user is " + user,
+                        file + " belongs to " + name
+                                + (userIsAssumed
+                                        ? ", and the node's user is unknown without its local socket"
+                                        : ", but the node's user is " + user),
                         "run the node as " + name
                                 + ", so that the application can write to the files that jobs create"))
                 .orElseGet(() -> Finding.ok("command", file + " is executable; used by " + indexers));

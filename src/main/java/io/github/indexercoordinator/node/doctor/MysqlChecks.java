@@ -47,11 +47,10 @@ public final class MysqlChecks {
         if ((identifiesSessions && !shopUsesSocket) || privileges.grade() != Finding.Grade.OK) {
             findings.add(privileges);
         }
-        if (!identifiesSessions) {
-            findings.add(UNIDENTIFIABLE_SESSIONS);
-        }
         if (shopUsesSocket) {
             findings.add(SHOP_USES_SOCKET);
+        } else if (!identifiesSessions) {
+            findings.add(UNIDENTIFIABLE_SESSIONS);
         }
         return List.copyOf(findings);
     }

@@ -169,4 +169,19 @@ final class CommandChecksTest {
         Files.writeString(root.resolve(".env"), "PATH=" + root.resolve("bin"));
         assertThat(checks.of(configuration)).map(Finding::grade).containsExactly(Grade.OK);
     }
+
+    @Test
+    void callerIsNotCalledTheNodesUser() throws Exception {
+        program("rwxr-xr-x");
+        if (ME.equals("root")) {
+            Files.setAttribute(root.resolve("bin/magento"), "unix:uid", 65534);
+        }
+        CommandChecks checks = new CommandChecks("/bin", "root", /* asNodeUser= */ true, /* userIsAssumed= */ true);
+
+        assertThat(checks.of(List.of(indexer("price", root, "bin/magento"))))
+                .singleElement()
+                .asString()
+                .contains("the node's user is unknown")
+                .doesNotContain("user is root");
+    }
 }

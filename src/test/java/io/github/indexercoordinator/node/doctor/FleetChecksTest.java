@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.doctor;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.node.doctor.Finding.Grade;
@@ -88,6 +89,17 @@ final class FleetChecksTest {
                         .filter(finding -> finding.line().contains("privileges"))
                         .count());
         assertEquals(Grade.WARNING, worst(findings));
+    }
+
+    @Test
+    void unixSocketIsNotAlsoReportedAsAProxy() {
+        MysqlServer server = new MysqlServer("m:1", "11.8", Instant.EPOCH, 1, List.of());
+        assertThat(MysqlChecks.of(
+                        server, /* sharesUser= */ true, /* identifiesSessions= */ false, /* shopUsesSocket= */ true))
+                .filteredOn(finding -> finding.grade() == Grade.WARNING)
+                .singleElement()
+                .asString()
+                .contains("Unix socket");
     }
 
     private static Grade worst(List<Finding> findings) {
