@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.CommandWarnings;
 import io.github.indexercoordinator.config.command.ShellLine;
 import java.util.Map;
 import java.util.Optional;
@@ -60,11 +61,16 @@ record CronHabitWarnings(Values values, IndexerSettings job) {
                         !value.isEmpty(),
                         "add a mail target to notify.targets, with to: " + (value.contains("@") ? value : "ADDRESS"));
             case "MAILFROM" -> Optional.of("in a mail target under notify.targets, write from: " + value);
-            case "RANDOM_DELAY" -> Optional.of("start the line with sleep $(shuf -n1 -i0-" + value + ")m &&");
+            case "RANDOM_DELAY" ->
+                Optional.of("remove it; the delay counts toward timeout and holds the lock, so only if it is"
+                        + " well below the timeout and the interval, start the line with sleep $(shuf -n1 -i0-" + value
+                        + ")m &&");
             case "SHELL" ->
                 when(
                         ShellLine.usesPosixShell(job.command()) && !value.matches("(.*/)?(da)?sh"),
-                        value.endsWith("bash") ? "write shell: bash" : "write command: [" + value + ", -c, 'LINE']");
+                        value.endsWith("bash")
+                                ? "write shell: bash" + CommandWarnings.PLAIN_BASH
+                                : "write command: [" + value + ", -c, 'LINE']");
             case "HOME" ->
                 when(
                         !values.has(

@@ -59,7 +59,7 @@ record JobWarnings(Values values, Substitution substitution, String node) {
                     id, Schema.TIMEOUT, Duration.ZERO, "put timeout before the line's command, or set hungAfter");
             notForPrefixedLine(id, Schema.WHEN_BUSY, WhenBusy.SKIP, "a call during a run is always skipped");
             notForPrefixedLine(id, Schema.ON_INTERRUPT, OnInterrupt.FAIL, "an interrupted line is never repeated");
-            notForPrefixedLine(id, Schema.DIRECTORY_OF_INDEXER, "", "use cd in the line");
+            notForPrefixedLine(id, Schema.DIRECTORY_OF_INDEXER, "", "put cd DIRECTORY && before the prefix");
             notForPrefixedLine(id, Schema.ENVIRONMENT, Map.of(), "set the variables in the crontab");
             notForPrefixedLine(id, Schema.ENV_FILE, List.of(), "put set -a; . FILE; before the prefix");
             notForPrefixedLine(id, Schema.SHELL, Shell.SH, "use bash -eo pipefail -c in the line");
@@ -120,9 +120,13 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         CommandWarnings checks = new CommandWarnings(job.policy().successCodes(), defaultChildWait, Types::quote);
         checks.of(job.command()).forEach(warning -> values.warn(path, warning));
         if (shell == Shell.BASH || !values.has(values.origin(job.id(), Schema.SHELL))) {
+            String caveat = job.policy().successCodes().contains(1)
+                    ? ". A failure with exit code 1 stays hidden until you remove 1 from successCodes"
+                    : "";
             checks.hiddenFailure(job.command())
                     .ifPresent(warning -> values.warn(
-                            path, warning + (shell == Shell.SH ? ". To keep it as it is, write shell: sh" : "")));
+                            path,
+                            warning + caveat + (shell == Shell.SH ? ". To keep it as it is, write shell: sh" : "")));
         }
     }
 

@@ -52,7 +52,8 @@ record NameWarnings(Values values) {
             ReservedSubjects.meaning(job, node, magento)
                     .ifPresent(other -> values.warn(
                             Schema.INDEXERS + "." + job,
-                            "a silence of this job also mutes the problems of " + other + "; rename the job, as in "
+                            "a silence of this job also mutes the problems of " + other
+                                    + "; pause the job so that it cannot run under two names (docs/jobs.md), then rename the job, as in "
                                     + job + "_job:"));
         }
     }

@@ -108,6 +108,33 @@ final class CommandWarningsTest {
                 .hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '§', textBlock = """
+        php artisan schedule:run                => remove the job, and leave its line
+        php artisan queue:work                  => remove the job, and run it as
+        'job &'                                 => add wait $! after it
+        'job &'                                 => which ignores its exit code
+        'job | grep x'                          => remove grep, because
+        'job | grep x', successCodes: [0, 1]    => exit code 1 stays hidden
+        'job {a,b}'                             => to continue after a failed command, write command: [bash, -c, 'LINE']
+        job now, env: { SHELL: /bin/bash }      => to continue after a failed command, write command: [bash, -c, 'LINE']
+        job, env: { RANDOM_DELAY: "30" }        => the delay counts toward timeout
+        [], directory: /srv                     => put cd DIRECTORY && before the prefix
+        """)
+    void remedyKeepsTheRunsAndTheirResults(String command, String remedy) {
+        assertThat(warningsOf("command: " + command)).singleElement().asString().contains(remedy);
+    }
+
+    @Test
+    void jobIsPausedBeforeItIsRenamed() {
+        assertThat(new LoadedConfiguration(folder)
+                        .of("jobs: { redis: { command: job } }")
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("pause the job", "docs/jobs.md");
+    }
+
     private List<String> warningsOf(String keys) {
         return new LoadedConfiguration(folder)
                 .of("indexers: { a: { " + keys + " } }")

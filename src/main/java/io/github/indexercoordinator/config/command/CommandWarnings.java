@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  */
 public record CommandWarnings(
         List<Integer> successCodes, Optional<String> defaultChildWait, UnaryOperator<String> quote) {
+    /** Follows advice to use {@code shell: bash} for its syntax, because that also stops at the first failure. */
+    public static final String PLAIN_BASH = "; to continue after a failed command, write command: [bash, -c, 'LINE']";
+
     private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
 
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
@@ -42,7 +45,7 @@ public record CommandWarnings(
         List<List<String>> steps = line.map(ShellLine::commands).orElse(List.of(command));
         List<String> warnings = new ArrayList<>();
         for (List<String> step : steps) {
-            unfitAsJob(step).ifPresent(warnings::add);
+            unfitAsJob(step, "remove the job, and ").ifPresent(warnings::add);
         }
         if (steps.stream().anyMatch(CommandWarnings::usesFlock) || usesFlock(command)) {
             warnings.add("flock excludes only processes on one server, and the job can run on any; remove it, and give"
@@ -54,16 +57,18 @@ public record CommandWarnings(
                             ? "the final grep fails the run if it prints nothing; remove grep, because successCodes: [0, 1] would also hide failures"
                                     + GUIDE
                             : "the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
-                                    + " prints something succeeds; remove grep, or set successCodes: [0, 1]" + GUIDE);
+                                    + " prints something succeeds; remove grep, because successCodes: [0, 1] would hide every failure"
+                                    + GUIDE);
         }
         line.filter(text -> ShellLine.usesPosixShell(command))
                 .flatMap(BashSyntax::in)
-                .ifPresent(syntax -> warnings.add(syntax + " needs Bash, but sh runs this line; " + useBash(command)));
+                .ifPresent(syntax ->
+                        warnings.add(syntax + " needs Bash, but sh runs this line; " + useBash(command) + PLAIN_BASH));
         if (defaultChildWait.isPresent()
                 && line.filter(ShellLine::endsInBackground).isPresent()) {
             warnings.add("the work that & starts in the background is killed " + defaultChildWait.get()
-                    + " after the shell exits; remove the &, add wait after it, or set waitForChildren"
-                    + " to the longest time that the work may take" + GUIDE);
+                    + " after the shell exits; remove the &, add wait $! after it, or set waitForChildren"
+                    + " to the longest time that the work may take, which ignores its exit code" + GUIDE);
         }
         if (line.filter(SCHEDULE.asPredicate()).isPresent()) {
             warnings.add("starts with the times of a crontab line; move them to schedule");
@@ -99,7 +104,11 @@ public record CommandWarnings(
 
     /** Why a simple command must not become a job, if it starts a scheduler or a queue consumer. */
     public static Optional<String> unfitAsJob(List<String> words) {
-        return scheduler(words).or(() -> consumer(words));
+        return unfitAsJob(words, "");
+    }
+
+    private static Optional<String> unfitAsJob(List<String> words, String firstStep) {
+        return scheduler(words, firstStep).or(() -> consumer(words, firstStep));
     }
 
     /** The {@code shell} setting does not change a list. */
@@ -114,7 +123,7 @@ public record CommandWarnings(
                 && line.lines().map(String::strip).allMatch(text -> text.isEmpty() || text.startsWith("#"));
     }
 
-    private static Optional<String> scheduler(List<String> words) {
+    private static Optional<String> scheduler(List<String> words, String firstStep) {
         String text = String.join(" ", words);
         // In this form, Magento runs only the indexers, and in the foreground.
         if (text.matches(".* --group[= ]index\\b.*") && text.contains("standaloneProcessStarted=1")) {
@@ -122,15 +131,15 @@ public record CommandWarnings(
         }
         return first(words, SCHEDULER)
                 .map(name -> name + " is a scheduler: as a job, one long task makes it skip the others, and its"
-                        + " background processes are killed; leave its line in the crontab" + GUIDE);
+                        + " background processes are killed; " + firstStep + "leave its line in the crontab" + GUIDE);
     }
 
-    private static Optional<String> consumer(List<String> words) {
+    private static Optional<String> consumer(List<String> words, String firstStep) {
         return first(words, CONSUMER)
                 .filter(name -> first(words, ENDS_BY_ITSELF).isEmpty())
                 .filter(name -> !name.equals("horizon") || words.stream().anyMatch(word -> word.endsWith("artisan")))
                 .map(name -> name + " is a queue consumer that keeps running: as a job, it blocks exec --all and is"
-                        + " killed at its timeout; run it as a systemd service" + GUIDE);
+                        + " killed at its timeout; " + firstStep + "run it as a systemd service" + GUIDE);
     }
 
     private boolean endsWithGrepFilter(List<List<String>> steps) {
