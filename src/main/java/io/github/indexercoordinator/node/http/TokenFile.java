@@ -64,7 +64,12 @@ public final class TokenFile {
      * @throws IOException if it can be neither read nor made, or others could read it; says what to do
      */
     public Secret readOrCreate(RandomGenerator random) throws IOException {
-        return FileAccess.to(file).call(() -> readOrCreateNow(random));
+        try {
+            return FileAccess.to(file).call(() -> readOrCreateNow(random));
+        } catch (UnsupportedOperationException notPosix) {
+            throw new IOException(
+                    file + " cannot be kept private without a POSIX file system; set http.token", notPosix);
+        }
     }
 
     private Secret readOrCreateNow(RandomGenerator random) throws IOException {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.host.ThisUser;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,6 +33,17 @@ class TokenFileTest {
 
     @TempDir
     Path folder;
+
+    @Test
+    void fileSystemWithoutPosixPermissionsNeedsAConfiguredToken() throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("state.zip"), Map.of("create", "true"))) {
+            TokenFile file = new TokenFile(zip.getPath("/state/http-token"));
+
+            assertThatThrownBy(() -> file.readOrCreate(random))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContainingAll("POSIX", "set http.token");
+        }
+    }
 
     @Test
     void theFirstStartMakesItForTheOwnerOnly() throws IOException {
