@@ -70,12 +70,15 @@ final class ConfigMismatchRule extends NodeRule {
     }
 
     private Problem differsFromNode(Member node, Member reference, Membership nodes) {
+        String correction = hasJavaJobs(node) || hasJavaJobs(reference)
+                ? "give both the same settings and jobs"
+                : "compare the output of indexer-coordinator config show on both, correct the file";
         return problem(
                 node,
                 node.name() + " has a different configuration than " + reference.name(),
                 difference(node, reference.configuration(), nodes),
-                "Compare the output of indexer-coordinator config show on both, correct the file, then "
-                        + applyOn(node));
+                "If they are different applications, give each its own namespace, and stop all of an application's"
+                        + " nodes for that change. Otherwise, " + correction + ", then " + applyOn(node));
     }
 
     private Problem differsFromFile(Member node, String file, Membership nodes) {
@@ -86,7 +89,14 @@ final class ConfigMismatchRule extends NodeRule {
                 "Deploy the file, then " + applyOn(node));
     }
 
+    private static boolean hasJavaJobs(Member node) {
+        return !node.profile().handlers().isEmpty();
+    }
+
     private static String applyOn(Member node) {
+        if (hasJavaJobs(node)) {
+            return "restart the application on " + node.name();
+        }
         return "on " + node.name() + ": systemctl " + (node.legacy() ? "restart" : "reload") + " indexer-coordinator";
     }
 
