@@ -2,7 +2,7 @@ package io.github.indexercoordinator;
 
 /**
  * The work of a job, as Java code that may block and throw. Pass it to {@link EmbeddedNode.Builder#job(String,
- * BlockingJob)}.
+ * BlockingJob)}. A value that a lambda returns is ignored, so the job must wait for any asynchronous work.
  *
  * <p><b>A job is interrupted, but cannot be killed.</b> If it continues after its lease is lost, it can overlap with a
  * run on another node. Before each write, check {@link JobContext#holdsLease()}, or let the storage check {@link

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.CodeSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.node.ListenerQueue;
 import io.github.indexercoordinator.node.NodeExposure;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.node.NodeVertx;
@@ -20,12 +21,15 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +158,15 @@ public final class EmbeddedNode {
         undecided.forEach(decision -> decision.tryFail(new IllegalStateException("the node is closed")));
     }
 
+    /**
+     * Gives the answer of {@code /health/ready}, without HTTP and without blocking.
+     *
+     * @return false while the node cannot use its lock stores or receive triggers, and once it is stopping
+     */
+    public boolean isReady() {
+        return closed == null && NodeExposure.isReady(verticle);
+    }
+
     /** {@return the port of the HTTP API and the dashboard, or 0 if the node has no HTTP server} */
     public int httpPort() {
         return verticle.httpPort();
@@ -179,11 +192,11 @@ public final class EmbeddedNode {
     }
 
     /**
-     * Stops the node like {@link #close}, and blocks until it has closed. Use it as a framework's destroy method, as in
-     * Spring's {@code @Bean(destroyMethod = "stop")}, so that jobs end before the objects that they use.
+     * Stops the node like {@link #close}, and blocks until it has closed. In Spring, call it from a {@code
+     * SmartLifecycle}: a destroy method runs only after clients such as Spring Data Redis have stopped.
      *
-     * <p>It takes at most {@code stop.wait} and {@code killGrace}, plus the time to release the locks. An interrupt does
-     * not end the wait.
+     * <p>It takes at most {@code stop.wait} and {@code killGrace}, plus the time to release the locks and five seconds
+     * for event listeners. An interrupt does not end the wait.
      *
      * @throws IllegalStateException on a Vert.x event loop, without stopping the node
      */
@@ -201,10 +214,14 @@ public final class EmbeddedNode {
     /**
      * Configures a node from code. Its settings override the file's, and {@code COORDINATOR_*} environment variables
      * override both. The node opens a port only if {@code http.port} or {@code http.host} is set. Not thread-safe.
+     *
+     * <p>Give each application its own namespace, as in {@code set("namespace", "billing:")}. Applications that share a
+     * store and a namespace take each other's runs of jobs with the same name.
      */
     public static final class Builder {
         private final @Nullable Vertx vertx;
         private final Map<String, JobHandler> handlers = new HashMap<>();
+        private final List<Consumer<JsonObject>> listeners = new ArrayList<>();
         private CodeSettings settings = CodeSettings.NONE;
         private Path file = CodeSettings.NO_FILE;
         private @Nullable MeterRegistry registry;
@@ -277,6 +294,11 @@ public final class EmbeddedNode {
         /**
          * Adds a job, or supplies the code of a job that the file defines without a command.
          *
+         * <p><b>The run ends when the job returns, and a returned value is ignored.</b> Wait for asynchronous work: use
+         * {@code context -> service.work().block()} for a {@code Mono}, and {@code context -> service.work().join()}
+         * for an {@code @Async} method's {@code CompletableFuture}. For a Vert.x future, use {@link #asyncJob(String,
+         * JobHandler)}.
+         *
          * @param name the job's name
          * @param job its work
          * @return this builder
@@ -284,20 +306,16 @@ public final class EmbeddedNode {
          */
         @CanIgnoreReturnValue
         public Builder job(String name, BlockingJob job) {
-            if (handlers.putIfAbsent(requireNonNull(name, "name"), new InterruptingHandler(requireNonNull(job, "job")))
-                    != null) {
-                throw new IllegalArgumentException("the job " + name + " was added twice");
-            }
-            settings = settings.withHandler(name);
-            return this;
+            return asyncJob(name, new InterruptingHandler(requireNonNull(job, "job")));
         }
 
         /**
-         * Adds a job that runs on a schedule.
+         * Adds a job that runs on a schedule. <b>A returned value is ignored</b>, so the job must wait for asynchronous
+         * work, as {@link #job(String, BlockingJob)} shows.
          *
          * @param name the job's name
-         * @param schedule a cron expression, in UTC unless {@code scheduleZone} is set, or an interval such as {@code
-         *     @every 10s}
+         * @param schedule a cron expression, in UTC unless {@code defaults.scheduleZone} is set, or an interval such as
+         *     {@code @every 10s}; empty for no schedule
          * @param job its work
          * @return this builder
          * @throws IllegalArgumentException if a job with this name was already added
@@ -305,6 +323,55 @@ public final class EmbeddedNode {
         @CanIgnoreReturnValue
         public Builder job(String name, String schedule, BlockingJob job) {
             return job(name, job).set("jobs." + name + ".schedule", schedule);
+        }
+
+        /**
+         * Adds a job whose run ends when its future completes. A stop request completes {@link
+         * JobContext#stopRequested()}, and interrupts no thread.
+         *
+         * @param name the job's name
+         * @param job its work
+         * @return this builder
+         * @throws IllegalArgumentException if a job with this name was already added
+         */
+        @CanIgnoreReturnValue
+        public Builder asyncJob(String name, JobHandler job) {
+            if (handlers.putIfAbsent(requireNonNull(name, "name"), requireNonNull(job, "job")) != null) {
+                throw new IllegalArgumentException("the job " + name + " was added twice");
+            }
+            settings = settings.withHandler(name);
+            return this;
+        }
+
+        /**
+         * Adds an {@linkplain #asyncJob(String, JobHandler) asynchronous job} that runs on a schedule.
+         *
+         * @param name the job's name
+         * @param schedule as for {@link #job(String, String, BlockingJob)}
+         * @param job its work
+         * @return this builder
+         * @throws IllegalArgumentException if a job with this name was already added
+         */
+        @CanIgnoreReturnValue
+        public Builder asyncJob(String name, String schedule, JobHandler job) {
+            return asyncJob(name, job).set("jobs." + name + ".schedule", schedule);
+        }
+
+        /**
+         * Adds a listener for the events of {@code indexer.fleet.events}, from the node's start. With Redis, these
+         * include the events of other nodes.
+         *
+         * <p>Each listener is called in order on its own thread, and may block. Its exceptions are logged. While it is
+         * 10,000 events behind, new events are dropped with a warning. A stopping node gives it five seconds to catch
+         * up, and then interrupts it.
+         *
+         * @param listener receives each event, such as {@code released} at the end of a run
+         * @return this builder
+         */
+        @CanIgnoreReturnValue
+        public Builder onEvent(Consumer<JsonObject> listener) {
+            listeners.add(requireNonNull(listener, "listener"));
+            return this;
         }
 
         /**
@@ -316,13 +383,16 @@ public final class EmbeddedNode {
          */
         public Future<EmbeddedNode> start() {
             Optional<MeterRegistry> meters = Optional.ofNullable(registry);
+            List<ListenerQueue> queues =
+                    listeners.stream().map(ListenerQueue::new).toList();
             return launch(
                     vertx,
                     new EmbeddedSetup(
                             file,
                             settings,
                             Map.copyOf(handlers),
-                            configuration -> new NodeExposure(CodeSettings.asksForHttp(configuration), meters)));
+                            configuration ->
+                                    new NodeExposure(CodeSettings.asksForHttp(configuration), meters, queues)));
         }
     }
 }

@@ -3,8 +3,8 @@ package io.github.indexercoordinator;
 import io.vertx.core.Future;
 
 /**
- * The work of a job, as Java code. Pass it to {@link EmbeddedNode#start(io.vertx.core.Vertx, java.nio.file.Path,
- * java.util.Map)} for a job that has {@code command: []}.
+ * The work of a job, as Java code. Pass it to {@link EmbeddedNode.Builder#asyncJob(String, JobHandler)}, or to {@link
+ * EmbeddedNode#start(io.vertx.core.Vertx, java.nio.file.Path, java.util.Map)} for a job that has {@code command: []}.
  *
  * <p><b>A handler is asked to stop and cannot be killed.</b> If it continues after its lease is lost, it can overlap
  * with a run on another node. Before each write, check {@link JobContext#holdsLease()}, or let the storage check {@link

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.JobPeers;
 import io.github.indexercoordinator.indexer.RunResources;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -89,7 +91,8 @@ final class Node implements StoreHealth.Listener {
             HostResources host,
             MeterRegistry meters,
             Supplier<JobRegistry> jobs,
-            Optional<Path> stateDirectory) {
+            Optional<Path> stateDirectory,
+            Consumer<RecentEvents.EncodedEvent> listener) {
         this.live = live;
         this.host = host;
         this.meters = meters;
@@ -102,6 +105,7 @@ final class Node implements StoreHealth.Listener {
         servers = new Servers(vertx, configuration, stores, magento);
         socket = configuration.door().map(settings -> new LocalSocket(live, settings, host, servers));
         history = new NodeHistory(vertx, live, stores, json, host, stateDirectory);
+        var unusedSubscription = history.recent().subscribe(listener);
 
         takeover =
                 stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));

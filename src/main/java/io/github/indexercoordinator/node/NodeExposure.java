@@ -1,27 +1,53 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.event.RecentEvents;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a node offers its API and its meters. This is internal, so it is not set by a public method of {@link
+ * Where a node offers its API, meters and events. This is internal, so it is not set by a public method of {@link
  * NodeVerticle}.
  *
  * @param http whether the node runs its HTTP server
  * @param applicationMeters a registry that also receives the node's meters, until the node stops
+ * @param listeners receive the fleet's events, until the node stops
  */
-public record NodeExposure(boolean http, Optional<MeterRegistry> applicationMeters) {
-    public static final NodeExposure HTTP_ONLY = new NodeExposure(true, Optional.empty());
+public record NodeExposure(boolean http, Optional<MeterRegistry> applicationMeters, List<ListenerQueue> listeners) {
+    public static final NodeExposure HTTP_ONLY = new NodeExposure(true, Optional.empty(), List.of());
 
-    /** Configures a node that is not deployed yet. */
+    private static final Duration MAX_WAIT_FOR_LISTENERS = Duration.ofSeconds(5);
+
+    /** Configures an embedded node that is not deployed yet. */
     public void applyTo(NodeVerticle node) {
         node.exposure = this;
+        node.logsProblems = true;
+    }
+
+    /** Returns the answer of {@code /health/ready}, without blocking. */
+    public static boolean isReady(NodeVerticle node) {
+        return node.isReady();
+    }
+
+    void publish(RecentEvents.EncodedEvent event) {
+        if (!event.isHeartbeat()) {
+            listeners.forEach(listener -> listener.offer(event.text()));
+        }
+    }
+
+    Future<?> closeListeners(Context context) {
+        return Future.join(listeners.stream()
+                .map(listener -> Future.fromCompletionStage(listener.close(MAX_WAIT_FOR_LISTENERS), context))
+                .toList());
     }
 
     /** The composite knows which meters are the node's, so the node never removes one of the application's. */
     MeterRegistry openMeters(HostResources host) {
-        if (equals(HTTP_ONLY)) {
+        if (http && applicationMeters.isEmpty()) {
             return host.metrics();
         }
         CompositeMeterRegistry meters = new CompositeMeterRegistry();

@@ -47,6 +47,7 @@ public final class NodeVerticle extends VerticleBase {
     final Object reloadLock = new Object();
 
     volatile NodeExposure exposure = NodeExposure.HTTP_ONLY;
+    volatile boolean logsProblems;
 
     private final LiveConfiguration configuration;
     private final Optional<ConfigurationLoader> discovery;
@@ -62,7 +63,7 @@ public final class NodeVerticle extends VerticleBase {
             done -> context.runOnContext(hop -> stop().onComplete(stopped -> done.succeed()));
 
     private @Nullable Future<?> stopping;
-    private @Nullable Node parts;
+    private volatile @Nullable Node parts;
     private volatile @Nullable JobRegistry registry;
     private volatile int httpPort;
     private volatile Optional<Path> stateDirectory = Optional.empty();
@@ -122,6 +123,11 @@ public final class NodeVerticle extends VerticleBase {
         return jobs == null ? Future.failedFuture("the node has not started") : jobs.apply(next);
     }
 
+    boolean isReady() {
+        Node node = parts;
+        return node != null && node.readiness.whyNotReady().isEmpty();
+    }
+
     void retryMysqlLogin() {
         Optional.ofNullable(parts)
                 .flatMap(node -> node.stores.mysql())
@@ -168,8 +174,12 @@ public final class NodeVerticle extends VerticleBase {
                 host,
                 exposure.openMeters(host),
                 () -> Objects.requireNonNull(registry),
-                stateDirectory);
+                stateDirectory,
+                exposure::publish);
         parts = node;
+        if (logsProblems) {
+            node.fleet.monitor().subscribe(new ProblemLog());
+        }
         stopping = null;
         warnAboutMissingStores();
         ((VertxInternal) vertx).addCloseHook(stopBeforeVertxCloses);
@@ -317,6 +327,7 @@ public final class NodeVerticle extends VerticleBase {
                 .andThen(closed -> node.magento.stop())
                 .andThen(closed -> nodesInVertx().remove(deploymentID()))
                 .eventually(node.servers::close)
+                .eventually(() -> exposure.closeListeners(context))
                 .andThen(closed -> exposure.removeMeters(node.meters));
     }
 

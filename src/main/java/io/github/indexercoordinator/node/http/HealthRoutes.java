@@ -1,11 +1,9 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.indexer.NodePhase;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Probes: live says that the process answers, ready that the node can do its work. */
@@ -18,10 +16,7 @@ public record HealthRoutes(Readiness readiness) implements HttpRoutes {
     }
 
     private void ready(RoutingContext request) {
-        List<String> reasons = new ArrayList<>(readiness.reasons());
-        if (readiness.phase() != NodePhase.RUNNING) {
-            reasons.add("the node is stopping");
-        }
+        List<String> reasons = readiness.whyNotReady();
         if (reasons.isEmpty()) {
             request.json(new JsonObject().put("status", "ready"));
         } else {
