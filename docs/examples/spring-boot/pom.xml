@@ -24,10 +24,15 @@
       <artifactId>indexer-coordinator</artifactId>
       <version>0.6.0</version>
     </dependency>
-    <!-- Supplies the application's MeterRegistry. -->
+    <!-- Supplies the application's MeterRegistry and its health endpoint. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

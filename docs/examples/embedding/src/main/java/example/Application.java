@@ -7,6 +7,7 @@ public final class Application {
     public static void main(String[] args) {
         EmbeddedNode node = EmbeddedNode.builder()
                 .redis(System.getenv("REDIS_URL"))
+                .set("namespace", "reports:")
                 .job("report", "0 6 * * *", context -> {
                     for (int page = 1; page <= Integer.getInteger("pages", 300); page++) {
                         context.log("writing page " + page + " of attempt " + context.attempt());

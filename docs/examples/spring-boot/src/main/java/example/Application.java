@@ -2,10 +2,11 @@ package example;
 
 import io.github.indexercoordinator.EmbeddedNode;
 import io.micrometer.core.instrument.MeterRegistry;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** Writes a report every ten seconds, in one of the processes that share a Redis server. */
 @SpringBootApplication
@@ -14,14 +15,17 @@ public class Application {
         SpringApplication.run(Application.class, args);
     }
 
-    /** Spring stops this bean before those that it depends on, so a run can use them until it ends. */
-    @Bean(destroyMethod = "stop")
-    EmbeddedNode node(@Value("${redis.url}") String redisUrl, Reports reports, MeterRegistry meters) {
+    /** Configures the node that {@link Jobs} starts and stops. */
+    @Bean
+    EmbeddedNode.Builder nodeBuilder(
+            Environment settings, Reports reports, MeterRegistry meters, ApplicationEventPublisher events) {
         return EmbeddedNode.builder()
-                .redis(redisUrl)
-                .meterRegistry(meters)
+                .redis(settings.getRequiredProperty("redis.url"))
+                .set("redis.topology", settings.getProperty("redis.topology", "standalone"))
+                .set("namespace", "reports:")
                 .set("stop.wait", "30s")
-                .job("report", "@every 10s", context -> reports.write())
-                .start().await();
+                .meterRegistry(meters)
+                .onEvent(events::publishEvent)
+                .job("report", settings.getProperty("report.schedule", "@every 10s"), context -> reports.write());
     }
 }

@@ -231,7 +231,12 @@ final class EmbeddingIT {
             kill(started.get(0));
             pollSlowly("the second node takes over", () -> output("second").contains("page 1 of attempt 2"));
             eventually(
-                    "the run succeeds", () -> "succeeded".equals(stores.redis().outcome("report")));
+                    "the run succeeds",
+                    () -> "succeeded"
+                            .equals(new JsonObject(stores.redis()
+                                            .tell("hget", "{reports:indexer_lock:report}:ledger", "ledger"))
+                                    .getJsonObject("last", new JsonObject())
+                                    .getString("outcome")));
         } finally {
             started.forEach(EmbeddingIT::kill);
         }

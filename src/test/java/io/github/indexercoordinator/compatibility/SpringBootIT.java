@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -59,7 +60,8 @@ final class SpringBootIT {
     @ParameterizedTest
     @ValueSource(strings = {BOOT_3, BOOT_4})
     void twoProcessesRunEachSlotOnceAndSigtermLetsARunFinish(String boot) throws Exception {
-        build(boot, boot.equals(BOOT_3) ? "4.2.22.Final" : ITS_OWN_NETTY);
+        copyExample(boot, boot.equals(BOOT_3) ? "4.2.22.Final" : ITS_OWN_NETTY);
+        maven("-DfailIfNoTests");
         Map<String, Process> nodes = Map.of("app1", start("app1", Map.of()), "app2", start("app2", Map.of()));
         for (String node : nodes.keySet()) {
             awaitOutput(node, "Started Application");
@@ -84,6 +86,32 @@ final class SpringBootIT {
                 .containsSubsequence("the report is written", "report succeeded after", "closing the reports");
         assertThat(slots()).doesNotHaveDuplicates().allMatch(slot -> slot.getEpochSecond() % 10 == 0);
         assertThat(output("app1") + output("app2")).contains("report skipped").doesNotContain("ERROR");
+    }
+
+    @Test
+    void jobsStartAfterFlywayAndStopBeforeTheRedisClient() throws Exception {
+        Map<String, String> settings = buildWithFlywayAndRedis();
+
+        Process lazy = start("lazy", with(settings, "SPRING_MAIN_LAZYINITIALIZATION", "true"));
+        awaitOutput("lazy", "rows: []");
+        awaitOutput("lazy", "report started");
+        // Unlike Process.destroy, this leaves the input open, on which the run waits.
+        lazy.toHandle().destroy();
+        awaitOutput("lazy", "report: waiting for the run");
+        lazy.getOutputStream().close();
+        pollSlowly("the application has exited", () -> !lazy.isAlive());
+        assertThat(output("lazy"))
+                .containsSubsequence("Successfully applied 1 migration", "connected to MySQL", "report succeeded")
+                .doesNotContain("report failed");
+
+        assertThat(failedStart("broken", with(settings, "SPRING_PROFILES_ACTIVE", "broken")))
+                .contains("broken release")
+                .doesNotContain("connected to MySQL");
+
+        start("released", with(settings, "SPRING_PROFILES_ACTIVE", "released"))
+                .getOutputStream()
+                .close();
+        awaitOutput("released", "report succeeded");
     }
 
     @Test
@@ -126,6 +154,11 @@ final class SpringBootIT {
     }
 
     private void build(String boot, String netty) throws Exception {
+        copyExample(boot, netty);
+        maven("-Dmaven.test.skip");
+    }
+
+    private void copyExample(String boot, String netty) throws Exception {
         Programs.run(new ProcessBuilder("cp", "-R", "docs/examples/spring-boot/.", folder.toString()));
         Path pom = folder.resolve("pom.xml");
         String text = Files.readString(pom);
@@ -136,7 +169,64 @@ final class SpringBootIT {
                         .replaceFirst(
                                 "<netty.version>.*",
                                 netty.isEmpty() ? "" : "<netty.version>" + netty + "</netty.version>"));
-        Process maven = launch("maven", new ProcessBuilder("./mvnw", "-B", "-q", "-f", folder.toString(), "package"));
+        if (boot.equals(BOOT_4)) {
+            addDependency("org.springframework.boot", "spring-boot-sql");
+            replace("src/main/java/example/Jobs.java", "actuate.health", "health.contributor");
+            replace("src/test/java/example/ApplicationTest.java", "actuate.health", "health.contributor");
+        }
+    }
+
+    private void addDependency(String group, String artifact) throws Exception {
+        replace(
+                "pom.xml",
+                "</dependencies>",
+                "<dependency><groupId>%s</groupId><artifactId>%s</artifactId></dependency></dependencies>"
+                        .formatted(group, artifact));
+    }
+
+    private void replace(String file, String text, String replacement) throws Exception {
+        Path path = folder.resolve(file);
+        Files.writeString(path, Files.readString(path).replace(text, replacement));
+    }
+
+    /** Returns the variables that make the application and its node share an empty database. */
+    private Map<String, String> buildWithFlywayAndRedis() throws Exception {
+        copyExample(BOOT_3, "4.2.22.Final");
+        addDependency("org.springframework.boot", "spring-boot-starter-data-redis");
+        addDependency("org.springframework.boot", "spring-boot-starter-jdbc");
+        addDependency("org.flywaydb", "flyway-mysql");
+        addDependency("org.mariadb.jdbc", "mariadb-java-client");
+        Files.writeString(
+                folder.resolve("src/main/java/example/Application.java"),
+                Files.readString(Path.of("src/test/resources/spring/Application.java.txt")));
+        Path migrations = Files.createDirectories(folder.resolve("src/main/resources/db/migration"));
+        Files.writeString(migrations.resolve("V1__reports.sql"), "CREATE TABLE reports (id INT);");
+        maven("-Dmaven.test.skip");
+        stores.mysql().tell("DO 0");
+        URI database = URI.create(stores.mysqlUri());
+        return Map.of(
+                "COORDINATOR_MYSQL_URI", database.toString(),
+                "COORDINATOR_MYSQL_COMMAND_TIMEOUT", "5s",
+                "SPRING_DATA_REDIS_URL", stores.redisServer().uri(),
+                "SPRING_LIFECYCLE_TIMEOUTPERSHUTDOWNPHASE", "1ms",
+                "SPRING_DATASOURCE_URL",
+                        "jdbc:mariadb://%s:%d%s?user=%s"
+                                .formatted(
+                                        database.getHost(),
+                                        database.getPort(),
+                                        database.getPath(),
+                                        database.getUserInfo().replace(":", "&password=")));
+    }
+
+    private static Map<String, String> with(Map<String, String> settings, String name, String value) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put(name, value);
+        return all;
+    }
+
+    private void maven(String option) throws Exception {
+        Process maven =
+                launch("maven", new ProcessBuilder("./mvnw", "-B", "-q", "-f", folder.toString(), option, "package"));
         // Maven may have to download Spring first.
         eventually("the example is built", Duration.ofMinutes(10), () -> !maven.isAlive());
         assertThat(maven.exitValue()).as(output("maven")).isZero();
