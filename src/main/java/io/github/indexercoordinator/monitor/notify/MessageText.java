@@ -184,8 +184,12 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
                 new ArrayList<>(List.of("Severity: " + problem.severity().label()));
         problem.since().ifPresent(since -> lines.add("Since: " + TimeText.withZone(since)));
         item.run().ifPresent(run -> lines.add("Duration: " + TimeText.fine(run.duration())));
-        item.run().flatMap(FailedRun::exitCode).ifPresent(code -> lines.add("Exit code: " + code));
-        if (!problem.output().isEmpty()) {
+        Optional<Integer> exitCode = item.run().flatMap(FailedRun::exitCode);
+        exitCode.ifPresent(code -> lines.add("Exit code: " + code));
+        // A run that printed nothing has its exit code in place of an error line.
+        boolean repeatsExitCode = exitCode.filter(code -> problem.output().equals("exit code " + code))
+                .isPresent();
+        if (!problem.output().isEmpty() && !repeatsExitCode) {
             lines.add("Output: " + problem.output());
         }
         link(problem).ifPresent(url -> lines.add("Dashboard: " + url));

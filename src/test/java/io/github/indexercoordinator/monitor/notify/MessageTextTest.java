@@ -26,6 +26,20 @@ final class MessageTextTest {
             new NextStep("www-data", Path.of("/etc/indexer-coordinator/coordinator.yaml")));
 
     @Test
+    void exitCodeOfASilentRunIsNotShownAsItsOutput() {
+        Problem problem = Problem.critical(ProblemKind.FAILING, "feed", "feed failed", "Retry")
+                .withOutput("exit code 1");
+        FailedRun run = new FailedRun("ab12", Duration.ofSeconds(1), Optional.of(1), List.of());
+        Notification message = new Notification(
+                Notification.Status.OPENED,
+                List.of(new Notification.Item(problem, Optional.empty(), Optional.of(run))));
+
+        assertThat(text.forMail(message)).contains("Exit code: 1").doesNotContain("Output:");
+        assertThat(text.forProgram(message).getJsonObject("problem").getString("output"))
+                .isEqualTo("exit code 1");
+    }
+
+    @Test
     void failureMailIsEnoughToActOn() {
         Problem problem = Problem.critical(
                         ProblemKind.FAILING, "feed", "feed failed on web2", "indexer-coordinator logs feed --run=ab12")
