@@ -84,7 +84,7 @@ export class Details {
     return [
       ...(indexer.description ? [["Description", indexer.description]] : []),
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
-      ...(indexer.removed ? [["Removed", "The job is no longer in the configuration. It is listed until this run ends."]] : []),
+      ...(indexer.removed ? [["Configuration", "The job was removed, or only other nodes define it. It is listed until this run ends."]] : []),
       ["Command", lock?.command === "" ? "none" : (lock?.commandLine ?? lock?.command ?? "hidden until you enter the token")],
       ...(indexer.removed ? [] : [["Schedule", scheduleText(indexer)], ["Timeout", indexer.timeoutMs ? length(indexer.timeoutMs) : "none"]]),
       ...extras(indexer),

@@ -65,7 +65,7 @@ export class Row {
     // The list of problems has the details, so the row only names their kinds.
     const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
     if (isDisabled(indexer) && present !== "disabled") tags.unshift("disabled");
-    if (indexer.removed) tags.unshift("removed from the configuration");
+    if (indexer.removed) tags.unshift("not in this configuration");
     this.#once("tags", tags.join(), () => this.tags.replaceChildren(...tags.map((text) => el("span", { class: "tag", text }))));
   }
 

@@ -15,22 +15,25 @@ import { at, length, moment } from "./times.js";
 const BROWSER_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /**
- * Names the zone unless it is the one in which the page shows times, or has no effect.
- * @param {Schedule[]} schedules at least one, all in the same zone
+ * Whether the schedules depend on a zone other than the one in which the page shows times.
+ * @param {Schedule[]} schedules
  */
+const hasOtherZone = (schedules) => schedules.some(({ cron, zone }) => zone !== BROWSER_ZONE && !/^@every/i.test(cron));
+
+/** @param {Schedule[]} schedules at least one, all in the same zone */
 function cronText(schedules) {
   const text = schedules.map(({ cron }) => cron).join(" and ");
-  const { zone } = schedules[0];
-  return zone === BROWSER_ZONE || schedules.every(({ cron }) => /^@every/i.test(cron)) ? text : `${text} (${zone})`;
+  return hasOtherZone(schedules) ? `${text} (${schedules[0].zone})` : text;
 }
 
 /**
  * As in `status`, a tilde marks a run that is expected, but that no node schedules.
  * @param {Job} job
  */
-export function nextText({ lock }) {
-  if (lock?.nextScheduledAt) return `next ${moment(at(lock.nextScheduledAt))}`;
-  return lock?.nextExpectedAt ? `next ~${moment(at(lock.nextExpectedAt))}` : "";
+export function nextText({ schedules = [], expectSchedules = [], lock }) {
+  const zone = hasOtherZone(schedules.length > 0 ? schedules : expectSchedules) ? " (your time)" : "";
+  if (lock?.nextScheduledAt) return `next ${moment(at(lock.nextScheduledAt))}${zone}`;
+  return lock?.nextExpectedAt ? `next ~${moment(at(lock.nextExpectedAt))}${zone}` : "";
 }
 
 /** @param {Job} job */

@@ -357,7 +357,7 @@ JobStatus:
     startable: { type: boolean, description: False if no live node may run the job. A trigger is then refused. }
     skipped24h: { type: [integer, "null"], format: int64, description: Skipped triggers on all nodes. Requires Redis. }
     backlogCapped: { type: boolean, description: Whether there are more entries than `backlog` counts. }
-    removed: { type: boolean, description: Present and true if the job is running but no longer configured. }
+    removed: { type: boolean, description: Present and true if the job is running but not configured on this node. }
     command: { type: string, description: Requires the token. Absent for a removed job. }
     commandLine: { type: string, description: The same as command but quoted as for a shell. }
 
@@ -449,7 +449,7 @@ JobOverview:
     removed:
       type: boolean
       description: >-
-        Present and true if the job is running but no longer configured. Only its groups, ttlMs and heartbeatMs are its
+        Present and true if the job is running but not configured on this node. Only its groups, ttlMs and heartbeatMs are its
         own settings then, and they are empty or 0 if unknown.
     whenBusy: { type: string }
     schedule: { oneOf: [{ $ref: "#/components/schemas/Schedule" }, { type: "null" }] }

@@ -328,7 +328,7 @@ final class DashboardIT {
         page.awaitText(PRICE + " .badge[data-state=ok]", "idle");
         assertThat(page.text(PRICE + " .cell-schedule"))
                 .startsWith("0 3 29 2 * (Asia/Tokyo)")
-                .containsPattern("next \\d{4}-02-2[89] \\d\\d:\\d\\d:00$");
+                .containsPattern("next \\d{4}-02-2[89] \\d\\d:\\d\\d:00 \\(your time\\)$");
         page.click(PRICE + " .name");
         page.awaitText("#details [data-fact=Timeout]", "2 h");
         assertThat(page.value(isHidden("#details [data-fact=Settings]"))).isEqualTo(true);
@@ -497,9 +497,9 @@ final class DashboardIT {
                   return Response.json(json, { headers: response.headers });
                 };
                 null""");
-        page.awaitText(PRICE + " .tag", "removed from the configuration");
+        page.awaitText(PRICE + " .tag", "not in this configuration");
         page.click(PRICE + " .name");
-        page.awaitText("#details [data-fact=Removed]", "no longer in the configuration");
+        page.awaitText("#details [data-fact=Configuration]", "was removed, or only other nodes define it");
         assertThat(dialogActions()).contains("Cancel").doesNotContain("Trigger", "Pause");
         page.press("Escape");
 

@@ -134,7 +134,7 @@ final class StatusReportIT {
                     node.name() + " lists the removed job", () -> isRemoved(report(node)) && isRemoved(overview(node)));
             assertThat(job(report(node), "unused")).isEmpty();
             assertThat(unwrapped(page(node, "")))
-                    .containsPattern("\nimport +running .*on web1 .*; removed from the configuration\n")
+                    .containsPattern("\nimport +running .*on web1 .*; not in this configuration\n")
                     .contains("behind import on web1 (group catalog)");
         }
         assertThat(isRemoved(new JsonObject(type(other, "status import --json").text())))
@@ -179,7 +179,7 @@ final class StatusReportIT {
                 "the node's own view has it",
                 () -> report(node).getString("source").equals("node") && isRemoved(report(node)));
         assertThat(unwrapped(type(node, "status import").text()))
-                .containsPattern("\nimport +running .*on web1 .*; removed from the configuration\n");
+                .containsPattern("\nimport +running .*on web1 .*; not in this configuration\n");
     }
 
     private void awaitAgreement(Node node) throws Exception {

@@ -120,7 +120,7 @@ final class JobTable {
         }
         lease(job).ifPresent(parts::add);
         if (job.fields().flag("removed")) {
-            parts.add("removed from the configuration");
+            parts.add("not in this configuration");
         }
         return String.join("; ", parts);
     }
