@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
@@ -21,7 +22,16 @@ final class NoNodesRule extends NodeRule {
                     nodes.uncertain().isEmpty()
                             ? "No node is running, so triggers and schedules start no jobs"
                             : "No node has a recent, readable heartbeat, so triggers and schedules may start no jobs",
-                    "Start a node: systemctl start indexer-coordinator"));
+                    remedy(nodes, fleet)));
         }
+    }
+
+    private static String remedy(Membership nodes, FleetSnapshot fleet) {
+        if (areEmbedded(nodes)) {
+            return "Start the Java application that runs the jobs";
+        }
+        boolean hasCommands = fleet.configuration().indexers().values().stream().anyMatch(IndexerSettings::hasCommand);
+        return (hasCommands ? "Start" : "If a Java application runs the jobs, start it. Otherwise, start")
+                + " a node: systemctl start indexer-coordinator";
     }
 }

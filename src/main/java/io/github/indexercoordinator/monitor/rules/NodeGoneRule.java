@@ -21,12 +21,14 @@ final class NodeGoneRule extends NodeRule {
         for (Member node : nodes.gone()) {
             // A version 0.1 node is listed as soon as its connection drops, and may just be reconnecting.
             boolean recent = node.seenAt().plus(Membership.GONE_AFTER).isAfter(fleet.at());
+            String check = node.isEmbedded()
+                    ? "Check the Java application on " + node.name()
+                    : "On " + node.name() + ": systemctl status indexer-coordinator";
             findings.report(Problem.critical(
                             kind(),
                             node.name(),
                             node.name() + " is gone: it stopped sending heartbeats",
-                            "On %s: systemctl status indexer-coordinator. If it was retired: indexer-coordinator forget %s"
-                                    .formatted(node.name(), node.name()))
+                            check + ". If it was retired: indexer-coordinator forget " + node.name())
                     .withSince(node.seenAt())
                     .withExpiry(node.seenAt().plus(Membership.REMEMBERED))
                     .withQuiet(recent));

@@ -1,7 +1,10 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** A rule about the fleet's nodes. Its result is unknown as far as the membership is. */
 abstract class NodeRule implements HealthRule {
@@ -14,6 +17,14 @@ abstract class NodeRule implements HealthRule {
             nodes.uncertain().forEach(node -> findings.unknown(node.name()));
             check(nodes, fleet, findings);
         });
+    }
+
+    /** Whether all known nodes are embedded. False if none is known, as after a clean stop of all nodes. */
+    static boolean areEmbedded(Membership nodes) {
+        List<Member> known = Stream.of(nodes.live(), nodes.uncertain(), nodes.gone())
+                .flatMap(List::stream)
+                .toList();
+        return !known.isEmpty() && known.stream().allMatch(Member::isEmbedded);
     }
 
     abstract void check(Membership nodes, FleetSnapshot fleet, Findings findings);

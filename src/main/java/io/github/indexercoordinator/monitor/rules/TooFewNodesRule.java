@@ -40,13 +40,16 @@ final class TooFewNodesRule extends NodeRule {
             return;
         }
         String names = departed.stream().map(Map.Entry::getKey).sorted().collect(Collectors.joining(", "));
+        String check = areEmbedded(nodes)
+                ? "Check the Java application on the missing servers"
+                : "On the missing servers: systemctl status indexer-coordinator";
         Problem problem = Problem.critical(
                 ProblemKind.TOO_FEW_NODES,
                 Subjects.FLEET,
                 "Only " + nodes.live().size() + ofMinimum(fleet)
                         + (nodes.live().size() == 1 ? "is" : "are") + " running"
                         + (names.isEmpty() ? "" : "; last to leave: " + names),
-                "On the missing servers: systemctl status indexer-coordinator. If the fleet is smaller now, lower minNodes");
+                check + ". If the fleet is smaller now, lower minNodes");
         findings.report(since.map(problem::withSince).orElse(problem));
     }
 

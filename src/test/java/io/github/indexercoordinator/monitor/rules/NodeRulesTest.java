@@ -42,6 +42,22 @@ final class NodeRulesTest {
         assertThat(problem).returns(severity, Problem::severity).returns(false, Problem::quiet);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 1, node-gone", "2, 1, too-few-nodes", "0, 2, no-nodes"})
+    void embeddedNodesGetNoSystemdAdvice(int minNodes, int dead, String kind) throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("minNodes: " + minNodes, "command: []");
+        JsonObject report = JsonObject.of("handlers", JsonArray.of("price"));
+        for (int node = 1; node <= 2; node++) {
+            fleet.node("web" + node, Duration.ofMinutes(node <= dead ? 5 : 0), fleet.configuration, report);
+        }
+
+        assertThat(fleet.problems()).contains(kind);
+        assertThat(fleet.report().problems())
+                .allSatisfy(problem -> assertThat(problem.remedy())
+                        .contains("Java application")
+                        .doesNotContain("systemctl"));
+    }
+
     @Test
     void onlyLiveNodesWithoutAnyStoreProblemHaveAllStores() throws Exception {
         SnapshotBuilder stores = new SnapshotBuilder("");

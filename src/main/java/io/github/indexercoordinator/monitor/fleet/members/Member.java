@@ -26,6 +26,11 @@ public record Member(
         return report.isEmpty();
     }
 
+    /** Whether it has Java handlers, and so is part of an application instead of the packaged service. */
+    public boolean isEmbedded() {
+        return !profile().handlers().isEmpty();
+    }
+
     /** Which jobs it may run. */
     public NodeProfile profile() {
         return new NodeProfile(name, report.map(NodeReport::handlers).orElse(Set.of()));
