@@ -42,12 +42,12 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults, Option
         VERSION_AHEAD(
                 1,
                 "mview_state.version_id is ahead of the changelog, so changes are skipped",
-                "Run a full reindex of INDEXER to reset the version."),
+                "To reset the version: indexer-coordinator reindex INDEXER"),
         /** There are more changes than are counted. Once, that is a large import. */
         FAR_BEHIND(
                 10,
                 "changes arrive faster than the view is updated",
-                "Check that index_cron runs. Run a full reindex of INDEXER, and consider whenBehind."),
+                "Check that index_cron runs, and consider whenBehind. To catch up: indexer-coordinator reindex INDEXER"),
         /** No slice and no update has completed for ten minutes, although changes are pending. */
         STALLED(
                 1,
@@ -57,7 +57,8 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults, Option
         WORKING_ALONE(
                 3,
                 "the indexer or its view is marked as busy, but no run holds its lock, so Magento skips it",
-                "If no other process is indexing, run bin/magento indexer:reset INDEXER, then reindex it.");
+                "If no other process is indexing, run bin/magento indexer:reset INDEXER. The index is then rebuilt"
+                        + " automatically. If no rebuild has started after 2 minutes: indexer-coordinator reindex INDEXER");
 
         private final int looks;
         private final String meaning;
