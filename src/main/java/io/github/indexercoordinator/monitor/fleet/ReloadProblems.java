@@ -6,10 +6,22 @@ import io.github.indexercoordinator.config.ReloadStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Reports that a node does not run with the contents of its configuration file. */
 public final class ReloadProblems {
+
+    /** The settings that can decide where a node keeps its locks. */
+    private static final Set<String> LOCK_LOCATION = Set.of(
+            "namespace",
+            "lock.keyPrefix",
+            "redis.topology",
+            "redis.uris",
+            "redis.sentinelMaster",
+            "mysql.uri",
+            "mysql.table",
+            "magento.root");
 
     private ReloadProblems() {}
 
@@ -50,15 +62,17 @@ public final class ReloadProblems {
     }
 
     /** Quiet, because it is the expected result of a rolling reload that changes such a key. */
-    private static List<Problem> restartRequired(String node, ReloadStatus status) {
+    static List<Problem> restartRequired(String node, ReloadStatus status) {
         if (status.restartRequired().isEmpty()) {
             return List.of();
         }
+        boolean mayMoveLocks = status.restartRequired().stream().anyMatch(LOCK_LOCATION::contains);
         return List.of(Problem.warning(
                         ProblemKind.RESTART_REQUIRED,
                         node,
                         node + " needs a restart to apply " + String.join(", ", status.restartRequired()),
-                        "On " + node + ": systemctl restart indexer-coordinator")
+                        (mayMoveLocks ? RestartAdvice.STOP_ALL + ". " : "") + RestartAdvice.DRAIN + ". On " + node
+                                + ": systemctl restart indexer-coordinator")
                 .withSince(status.since())
                 .withQuiet(true));
     }

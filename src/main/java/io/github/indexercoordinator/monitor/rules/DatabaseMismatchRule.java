@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.RestartAdvice;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -24,7 +25,7 @@ public final class DatabaseMismatchRule extends NodeRule {
                         + own
                         + ". Its messages are ignored, but a plain PUBLISH or an older release can start jobs in both",
                 "For separate installations, give each a namespace of its own. For one installation, use the same"
-                        + " database number in redis.uris on every server");
+                        + " database number in redis.uris on every server. " + RestartAdvice.STOP_ALL);
     }
 
     @Override
@@ -45,7 +46,7 @@ public final class DatabaseMismatchRule extends NodeRule {
                                         + ") uses the same namespace but a different MySQL database,"
                                         + " so two shops may take each other's runs",
                                 "For separate shops, give each shop a namespace of its own. For one shop, point mysql.uri at"
-                                        + " the same server on every node")
+                                        + " the same server on every node. " + RestartAdvice.STOP_ALL)
                         .withQuiet(changing));
             }
         }

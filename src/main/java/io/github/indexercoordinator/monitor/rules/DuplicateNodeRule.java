@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.RestartAdvice;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -38,6 +39,7 @@ public final class DuplicateNodeRule extends NodeRule {
                 name,
                 hosts.size() + " nodes are called " + name + ": "
                         + hosts.stream().sorted().collect(Collectors.joining(", ")),
-                "Give each node its own name with the key node or COORDINATOR_NODE, then restart it");
+                "Give each node its own name with the key node or COORDINATOR_NODE, then restart it. "
+                        + RestartAdvice.DRAIN);
     }
 }
