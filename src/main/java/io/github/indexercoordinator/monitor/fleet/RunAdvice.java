@@ -2,9 +2,14 @@ package io.github.indexercoordinator.monitor.fleet;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.Retry;
+import io.github.indexercoordinator.lock.WaitingCalls;
 import java.util.List;
 
-/** Tells an operator how to make up for a job's missed run. */
+/** Tells an operator how to make up for a job's missed run, or stop its current one. */
 public final class RunAdvice {
     /** A configuration may give this command to a job that only {@code exec --slot} runs. A trigger would fail. */
     private static final List<String> PLACEHOLDER = List.of("false");
@@ -23,7 +28,40 @@ public final class RunAdvice {
 
     /** The same for a job that is paused. */
     public static String withResume(IndexerSettings job) {
-        return "indexer-coordinator resume " + job.id() + (isCrontabLine(job) ? ", then " : " && ") + of(job);
+        boolean isCommand = !isCrontabLine(job) && job.policy().after().isEmpty();
+        return "indexer-coordinator resume " + job.id() + (isCommand ? " && " : ", then ") + afterPause(job);
+    }
+
+    /** The same at the end of a pause. A run that {@code after} has requested meanwhile is not in the job's ledger. */
+    public static String afterPause(IndexerSettings job) {
+        return job.policy().after().isEmpty()
+                ? of(job)
+                : "wait a minute for a run from its after setting, and only if none starts: " + of(job);
+    }
+
+    /** Whether a run starts as soon as the job is neither paused nor blocked, so that a trigger would add a second. */
+    public static boolean startsUnaided(IndexerSettings job, LockStatus lock) {
+        Ledger ledger = lock.ledger();
+        boolean callWaits = WaitingCalls.outstanding(ledger)
+                .filter(calls -> calls.expiresAt().toEpochMilli() >= lock.clockMicros() / 1000)
+                .isPresent();
+        boolean awaitsTakeover = ledger.hasPendingRun() && job.policy().onInterrupt() != OnInterrupt.FAIL;
+        // A trigger replaces a retry that is not due yet.
+        boolean retryIsDue = !job.policy().retries().isEmpty()
+                && Retry.outstanding(ledger)
+                        .filter(retry -> retry.dueAtMicros() <= lock.clockMicros())
+                        .isPresent();
+        return ledger.hasQueuedTrigger()
+                || callWaits
+                || (lock.currentRun().isEmpty() && (awaitsTakeover || retryIsDue));
+    }
+
+    /** Prefers {@code cancel}, which cannot stop a deployment that has taken the lock since the advice was given. */
+    public static String toStop(LockStatus lock) {
+        return lock.currentRun().isPresent() && lock.ledger().hasQueuedTrigger()
+                ? "To stop this run and start the queued one: indexer-coordinator release " + lock.name() + " --force"
+                : "To stop this run without a retry, and drop any queued run: indexer-coordinator cancel "
+                        + lock.name();
     }
 
     private static boolean isCrontabLine(IndexerSettings job) {

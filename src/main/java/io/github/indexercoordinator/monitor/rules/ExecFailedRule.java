@@ -47,7 +47,10 @@ final class ExecFailedRule implements HealthRule {
                         "The deployment (exec --all) " + what + " on " + failure.node()
                                 + FailingRule.execResult(failure.reason(), failure.duration()),
                         "Check the caller's log on " + failure.node()
-                                + " and deploy again. To stop jobs from running meanwhile: indexer-coordinator pause --all --keep-longer")
+                                + " and deploy again. To stop jobs from running meanwhile:"
+                                + " indexer-coordinator pause --all --keep-longer --for 4h --reason 'failed deployment'."
+                                + " A pause drops triggers, so end it after the deployment:"
+                                + " indexer-coordinator resume --all --reason 'failed deployment'")
                 .withSince(failure.at())
                 .withExpiry(failure.at().plus(SHOWN_FOR));
     }

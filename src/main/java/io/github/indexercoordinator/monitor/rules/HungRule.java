@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.SavedProgress;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.RunAdvice;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.fleet.snapshot.SignOfLife;
@@ -92,7 +93,6 @@ final class HungRule extends JobRule {
                         + fleet.outputOnlyOn(run.node())
                                 .map(node -> " on " + node)
                                 .orElse("") + ": indexer-coordinator logs " + job.name();
-        return check + ". To stop this run without a retry: indexer-coordinator cancel " + job.name()
-                + ". If such runs are normal, set hungAfter";
+        return check + ". " + RunAdvice.toStop(job.lock()) + ". If such runs are normal, set hungAfter";
     }
 }

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.RunAdvice;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.time.Instant;
@@ -38,14 +39,22 @@ final class InterruptedRule extends JobRule {
                             job.name(),
                             job.name() + " was interrupted " + times + " times in a row, and has still not finished",
                             "Check why the nodes restart or lose their leases: indexer-coordinator runs " + job.name()
-                                    + ". To stop it: indexer-coordinator cancel " + job.name())
+                                    + ". " + RunAdvice.toStop(job.lock()))
                     .withSince(Instant.ofEpochMilli(job.runs().startedAtMillis())));
         }
     }
 
+    private static String rerun(JobStatus job, AbandonedRun run) {
+        if (job.lock().currentRun().isPresent() || RunAdvice.startsUnaided(job.settings(), job.lock())) {
+            return "A later run is pending or in progress, so wait for its result before you run the job again";
+        }
+        // The interrupted run has used its slot, so the unchanged line would be skipped until the next one.
+        return "To run the job again: "
+                + (run.byExec() ? "run its crontab line without --slot" : "indexer-coordinator trigger " + job.name());
+    }
+
     private Problem abandoned(JobStatus job, AbandonedRun run) {
         String cause = run.byExec() ? "exec --slot" : "onInterrupt: fail";
-        String rerun = run.byExec() ? "run its crontab line" : "indexer-coordinator trigger " + job.name();
         String what = run.unknown()
                 ? " has an unknown result on " + run.node() + ", because a lock store was unreachable,"
                 : " was interrupted on " + run.node();
@@ -55,7 +64,7 @@ final class InterruptedRule extends JobRule {
                 .isPresent();
         String remedy = run.unknown() && alive
                 ? "Run " + run.runId() + " still holds its lock. Wait for its result before you run the job again"
-                : "Check what run " + run.runId() + " completed. To run the job again: " + rerun;
+                : "Check what run " + run.runId() + " completed. " + rerun(job, run);
         return Problem.critical(kind(), job.name(), job.name() + what + " and is not repeated (" + cause + ")", remedy)
                 .withSince(run.at())
                 .withRun(run.runId());

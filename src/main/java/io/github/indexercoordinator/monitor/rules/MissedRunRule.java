@@ -71,14 +71,22 @@ public final class MissedRunRule extends JobRule {
 
     private Problem droppedByPause(JobStatus job, Instant at, Instant fleetTime) {
         Instant notifyAt = Suspensions.pausesIn(job.lock().ledger()).deadline(at, NOTIFIED_AFTER_PAUSE);
-        String advice = RunAdvice.of(job.settings());
+        String remedy = job.lock().remainingPause().isEmpty()
+                ? RunAdvice.of(job.settings())
+                : "After the pause: " + RunAdvice.afterPause(job.settings());
         return Problem.warning(
                         kind(),
                         job.name(),
                         job.name() + " missed a run while it was paused, and has not run since",
-                        job.lock().remainingPause().isEmpty() ? advice : "After the pause: " + advice)
+                        unlessPending(job, remedy))
                 .withSince(at)
                 .withQuiet(fleetTime.isBefore(notifyAt));
+    }
+
+    private static String unlessPending(JobStatus job, String remedy) {
+        return RunAdvice.startsUnaided(job.settings(), job.lock())
+                ? "Wait for its pending run, which starts when the job is neither paused nor blocked"
+                : remedy;
     }
 
     /** Quiet, because the outage was notified. */
@@ -106,7 +114,11 @@ public final class MissedRunRule extends JobRule {
                         kind(),
                         job.name(),
                         job.name() + " missed a run while the lock stores were down, and has not run since",
-                        canStart ? RunAdvice.of(job.settings()) : "Run it again when it is no longer paused or locked")
+                        unlessPending(
+                                job,
+                                canStart
+                                        ? RunAdvice.of(job.settings())
+                                        : "Run it again when it is no longer paused or locked"))
                 .withSince(missed)
                 .withQuiet(true));
     }

@@ -63,11 +63,16 @@ final class OverdueRule extends JobRule {
     }
 
     private static String remedy(JobStatus job, boolean blocked) {
+        boolean pending = RunAdvice.startsUnaided(job.settings(), job.lock());
         if (job.lock().remainingPause().isPresent()) {
-            return "It is also paused. To run it: " + RunAdvice.withResume(job.settings());
+            return "It is also paused. To run it: "
+                    + (pending ? "indexer-coordinator resume " + job.name() : RunAdvice.withResume(job.settings()));
         }
-        if (blocked && job.lock().ledger().hasPendingRun()) {
-            return "It starts when that has finished. If such waits are normal, raise its expectEvery";
+        if (blocked && pending) {
+            String change = Timetable.expectedOf(job.settings()).isPresent()
+                    ? "replace its expectSchedule with an expectEvery"
+                    : "set its expectEvery";
+            return "It starts when that has finished. If such waits are normal, " + change + " above the longest wait";
         }
         String check = job.settings().schedule().isPresent()
                 ? "Check that a node was running at that time"

@@ -23,7 +23,8 @@ final class UnexpectedOutputRule extends JobRule {
                             kind(),
                             job.name(),
                             job.name() + " succeeded on " + run.node() + ", but printed output",
-                            "If the output is routine, silence it with >/dev/null, or remove warnOnOutput. "
+                            "If the output is routine, remove warnOnOutput, or write the command as a shell line"
+                                    + " with >/dev/null (2>/dev/null for standard error). "
                                     + OutputAdvice.locate(job, run.node(), run.runId(), fleet, "To read it, run: "))
                     .withSince(run.since())
                     .withOutput(run.line())

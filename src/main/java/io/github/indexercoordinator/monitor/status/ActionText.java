@@ -53,9 +53,15 @@ public final class ActionText {
                 + (change.before().remainingPause().isPresent() ? ": resumed" : ": was not paused")
                 + DroppedTrigger.outstanding(change.ledger())
                         .filter(at -> jobs.containsKey(job))
-                        .map(at -> "; it missed a trigger at " + TimeText.clock(at, now) + ". To run it now: "
-                                + RunAdvice.of(requireNonNull(jobs.get(job))))
+                        .map(at -> "; it missed a trigger at " + TimeText.clock(at, now) + ". "
+                                + makeUp(requireNonNull(jobs.get(job)), change))
                         .orElse("");
+    }
+
+    private static String makeUp(IndexerSettings job, Changed change) {
+        return RunAdvice.startsUnaided(job, change.after())
+                ? "Its pending run makes up for that"
+                : "To run it now: " + RunAdvice.afterPause(job);
     }
 
     public static String cancelled(String job, Canceller.Result result) {
