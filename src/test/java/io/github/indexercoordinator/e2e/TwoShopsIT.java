@@ -67,6 +67,7 @@ final class TwoShopsIT {
                 BrowserPage page = browser.page();
                 page.open(node.url());
                 page.awaitText("#attention-list", "give each shop a namespace of its own");
+                page.awaitText("#attention-list", "stop all of its nodes first");
             }
         }
     }
