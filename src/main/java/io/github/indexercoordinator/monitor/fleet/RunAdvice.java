@@ -59,7 +59,8 @@ public final class RunAdvice {
     /** Prefers {@code cancel}, which cannot stop a deployment that has taken the lock since the advice was given. */
     public static String toStop(LockStatus lock) {
         return lock.currentRun().isPresent() && lock.ledger().hasQueuedTrigger()
-                ? "To stop this run and start the queued one: indexer-coordinator release " + lock.name() + " --force"
+                ? "To stop this run and start the queued one, check that status still shows it, then run: "
+                        + "indexer-coordinator release " + lock.name() + " --force"
                 : "To stop this run without a retry, and drop any queued run: indexer-coordinator cancel "
                         + lock.name();
     }

@@ -70,7 +70,7 @@ final class ConfigMismatchRule extends NodeRule {
     }
 
     private Problem differsFromNode(Member node, Member reference, Membership nodes) {
-        String correction = hasJavaJobs(node) || hasJavaJobs(reference)
+        String correction = node.isEmbedded() || reference.isEmbedded()
                 ? "give both the same settings and jobs"
                 : "compare the output of indexer-coordinator config show on both, correct the file";
         return problem(
@@ -86,15 +86,14 @@ final class ConfigMismatchRule extends NodeRule {
                 node,
                 "The configuration file here differs from the one that " + node.name() + " has loaded",
                 difference(node, file, nodes),
-                "Deploy the file, then " + applyOn(node));
-    }
-
-    private static boolean hasJavaJobs(Member node) {
-        return !node.profile().handlers().isEmpty();
+                node.isEmbedded()
+                        ? "This is expected if the application has jobs or settings in its code. If it reads this file,"
+                                + " deploy the file, then " + applyOn(node)
+                        : "Deploy the file, then " + applyOn(node));
     }
 
     private static String applyOn(Member node) {
-        if (hasJavaJobs(node)) {
+        if (node.isEmbedded()) {
             return "restart the application on " + node.name();
         }
         return "on " + node.name() + ": systemctl " + (node.legacy() ? "restart" : "reload") + " indexer-coordinator";

@@ -42,6 +42,18 @@ final class NodeRulesTest {
         assertThat(problem).returns(severity, Problem::severity).returns(false, Problem::quiet);
     }
 
+    @Test
+    void fileThatLacksTheJobsOfAnApplicationIsNotToBeDeployed() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("", "command: []");
+        var inCode = new SnapshotBuilder("", "command: [], ttl: 90s").configuration;
+        fleet.node("app", Duration.ZERO, inCode, JsonObject.of("handlers", JsonArray.of("price")));
+
+        assertThat(fleet.report().problems())
+                .singleElement()
+                .satisfies(problem ->
+                        assertThat(problem.remedy()).contains("in its code").doesNotContain("Deploy"));
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 1, node-gone", "2, 1, too-few-nodes", "0, 2, no-nodes"})
     void embeddedNodesGetNoSystemdAdvice(int minNodes, int dead, String kind) throws Exception {
