@@ -15,9 +15,9 @@ final class JdbcUrl {
     private static final Pattern QUOTABLE = Pattern.compile("[A-Za-z2:]+://(?:(?<user>[\\w.-]+)(?::[^@/?]*)?@)?"
             + "(?<database>[\\w.-]+(?::\\d+)?/[\\w.$-]+)(?:\\?[^@]*)?");
 
-    private static final Pattern USER_OPTION = Pattern.compile("[?&]user=([\\w.-]+)(?:&|$)");
-    private static final Pattern WANTS_TLS =
-            Pattern.compile("^mysqls:|^r2dbcs:|[?&]((use|require)?ssl=(true|yes|1)|ssl-?mode=(required|verify|trust))");
+    private static final Pattern USER_OPTION = Pattern.compile("(?:^[^?]*\\?|&)user=([\\w.-]+)(?:&|$)");
+    private static final Pattern WANTS_TLS = Pattern.compile("^mysqls:|^r2dbcs:|[?&](ssl[-_]?ca=|usessl(&|$)"
+            + "|((use|require)?ssl|tls|ssl[-_]?mode)=(true|yes|1|require|verify|trust|skip-verify))");
 
     private JdbcUrl() {}
 
@@ -27,7 +27,7 @@ final class JdbcUrl {
         String lower = url.toLowerCase(Locale.ROOT);
         boolean hasOptions = lower.matches("(?s).*\\?(?!socket=)[\\w.-]+=.*");
         String fault;
-        if (lower.matches("(?s)(jdbc|r2dbcs?):([\\w-]+:)*(mysql|mariadb):.*")) {
+        if (lower.matches("(?s)(jdbc|r2dbcs?):([\\w-]+:)*(mysql(\\+srv)?|mariadb):.*")) {
             fault = (lower.startsWith("jdbc") ? "is a JDBC URL" : "is an R2DBC URL")
                     + ", but the node has its own client";
         } else if (lower.matches("(?s)(jdbc|r2dbcs?|postgres(ql)?):.*")) {

@@ -25,6 +25,12 @@ final class JdbcUrlTest {
         mysqls://app@db/shop?serverTimezone=UTC                 | has options       | mysqls://app@db/shop
         jdbc:mysql://db/shop?password=x@hunter2/hunter2         | is a JDBC URL     | mysql://USER@HOST:3306/DATABASE
         jdbc:mysql://app:x@hunter2/hunter2?x@db/shop            | is a JDBC URL     | mysql://USER@HOST:3306/DATABASE
+        jdbc:mysql://db/shop?password=x?user=hunter2            | is a JDBC URL     | mysql://USER@db/shop
+        jdbc:mysql+srv://db/shop                                | is a JDBC URL     | mysql://USER@HOST:3306/DATABASE
+        jdbc:mariadb://db/shop?useSsl                           | is a JDBC URL     | mysqls://USER@db/shop
+        jdbc:mariadb://db/shop?sslMode=true                     | options           | mysqls://USER@db/shop
+        mysql://app@db/shop?tls=true                            | options           | mysqls://app@db/shop
+        mysql://app@db/shop?ssl-ca=/ca.pem                      | options           | mysqls://app@db/shop
         jdbc:mysql:loadbalance://a,b/shop                       | is a JDBC URL     | mysql://USER@HOST:3306/DATABASE
         jdbc:postgresql://db/shop?password=hunter2              | PostgreSQL is not | mysql://USER@HOST:3306/DATABASE
         jdbc:sqlserver://db;password=hunter2                    | database is not   | mysql://USER@HOST:3306/DATABASE
