@@ -27,6 +27,10 @@ import java.util.stream.Stream;
  */
 public final class CronExpression {
     private static final Pattern BLANKS = Pattern.compile("[\\s\\h]+");
+
+    /** Six fields with a ? where Spring and Quartz have the hour or the month, so the first is not seconds. */
+    private static final Pattern AWS_FIELDS = Pattern.compile("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) [\\d*]\\S*");
+
     private static final Pattern QUARTZ_WEEKDAY = Pattern.compile("(?<![/#0-9])0?[1-7](?![0-9])");
     private static final List<String> QUARTZ_WEEKDAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final Map<String, String> NICKNAMES = Map.of(
@@ -88,6 +92,11 @@ public final class CronExpression {
                     .getOrDefault(line.toLowerCase(Locale.ROOT), line)
                     .replace('?', '*')
                     .split(" ", -1);
+            if (AWS_FIELDS.matcher(line).matches()) {
+                throw new UnfitException(
+                        "must have five fields, but has 6; if the last is the year, as in AWS, leave it out,"
+                                + " and the job runs every year. Write weekdays by name, because 1 is Sunday in AWS");
+            }
             if (fields.length != CronField.values().length) {
                 throw new UnfitException(explainFieldCount(fields));
             }

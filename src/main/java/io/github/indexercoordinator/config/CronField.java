@@ -110,7 +110,8 @@ enum CronField {
             to = to == 0 && from > 0 ? 7 : to;
         }
         if (from > to) {
-            throw invalid(text, "runs backwards; write " + wrapped(from, to, step));
+            String numbering = this == WEEKDAY ? " (1 is Monday here, but Sunday in Quartz)" : "";
+            throw invalid(text, "runs backwards; write " + wrapped(from, to, step) + numbering);
         }
         for (int value = from; value <= to; value += step) {
             values.set(this == WEEKDAY && value == 0 ? 7 : value);

@@ -42,9 +42,15 @@ record ScheduleAdvice(CronPattern pattern) {
         return warnings;
     }
 
-    /** The expression for the dates on which both day fields match, if the days are whole weeks of the month. */
+    /** The expression for the dates on which both day fields match, if there is one. */
     Optional<String> onBothDays() {
         BitSet days = pattern.values(CronField.DAY);
+        if (days.cardinality() == CronField.DAY.size()) {
+            return Optional.of(withDays("*", weekdays("")));
+        }
+        if (pattern.values(CronField.WEEKDAY).cardinality() == CronField.WEEKDAY.size()) {
+            return Optional.of(withDays(pattern.text(CronField.DAY), "*"));
+        }
         List<Integer> weeks =
                 days.stream().map(ScheduleAdvice::weekOf).distinct().boxed().toList();
         boolean areWhole = IntStream.rangeClosed(1, 31).allMatch(day -> days.get(day) == weeks.contains(weekOf(day)));
@@ -70,7 +76,8 @@ record ScheduleAdvice(CronPattern pattern) {
             return Optional.of("for the last one of the month, which can fall outside these days, write \"%s\""
                     .formatted(withDays("*", weekdays("L"))));
         }
-        return length == 7
+        boolean containsWeek = days.stream().anyMatch(day -> days.nextClearBit(day) - day >= 7);
+        return containsWeek
                 ? Optional.of("to run only when both match, write \"%s\" and test the weekday in the job"
                         .formatted(withDays(pattern.text(CronField.DAY), "*")))
                 : Optional.empty();
@@ -95,7 +102,7 @@ record ScheduleAdvice(CronPattern pattern) {
     private String adviceForStep(CronField field, int step) {
         String interval = "@every " + step + UNITS.get(field);
         if (!UNITS.containsKey(field) || !isValid(interval)) {
-            return "no schedule has that interval, so remove the step and test the date in the job";
+            return "no schedule has that interval, so write * in that field and test the date in the job";
         }
         boolean restrictsOthers = EnumSet.complementOf(EnumSet.of(field)).stream()
                 .anyMatch(other -> !pattern.text(other).equals("*"));

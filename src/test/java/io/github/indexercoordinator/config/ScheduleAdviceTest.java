@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,8 @@ final class ScheduleAdviceTest {
         0 9 8-14,22-28 * 2      | 196  | 0 9 * * TUE#2,TUE#4 | 24
         0 9 15-21 6 sat,sun     | 13   | 0 9 * 6 SAT#3,SUN#3 | 2
         0 9 25-31 1 FRI         | 11   | 0 9 * 1 FRIL        | 1
+        0 9 1-31 * MON          | 365  | 0 9 * * MON         | 52
+        0 9 1-7 * 0-6           | 365  | 0 9 1-7 * *         | 84
         */90 * * * *            | 8760 | @every 90m          | 5840
         0-59/120 * * * *        | 8760 | @every 120m         | 4380
         0 */120 * * *           | 365  | @every 120h         | 73
@@ -57,6 +60,9 @@ final class ScheduleAdviceTest {
         0 9 2-8 * TUE       | write "0 9 2-8 * *" and test the weekday in the job
         0 9 25-31 * FRI     | can fall outside these days
         */90 9-17 * * 1-5   | ignores the other fields, so it can run on other days
+        0 9 1,8-14 * MON    | write "0 9 1,8-14 * *" and test the weekday in the job
+        0 9 1-8 * MON       | write "0 9 1-8 * *" and test the weekday in the job
+        0 0 1 3/18 *        | write * in that field
         0 0 1 */18 *        | test the date in the job
         0 3 1-7 * */7       | cron would require both
         """)
@@ -78,6 +84,9 @@ final class ScheduleAdviceTest {
         0 0 4 13 * FRI      | would run on more days
         15 0 9 1-7 * MON    | would run on more days
         0 0 9 1 1 ? 2030    | it runs every year
+        0 9 1 * ? *         | if the last is the year, as in AWS
+        0 9 ? * 2 *         | if the last is the year, as in AWS
+        0 9 ? * 6-2         | 1 is Monday here, but Sunday in Quartz
         0 4 L-3 * *         | select different days
         0 4 L * MON         | runs on the days of either
         0 4 * * FRI-TUE/2   | write 5,0,2
@@ -87,5 +96,15 @@ final class ScheduleAdviceTest {
         """)
     void errorSuggestsTheSameDaysOrSaysThatTheyDiffer(String written, String advice) {
         assertThatThrownBy(() -> CronExpression.parse(written)).hasMessageContaining(advice);
+    }
+
+    @Test
+    void expectationOnOtherDaysThanCronGetsAWarning() {
+        assertThat(new LoadedConfiguration(folder)
+                        .of("jobs: { feed: { command: [], scheduleZone: UTC, expectSchedule: '0 9 1-7 * */7' } }")
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("cron would require both");
     }
 }
