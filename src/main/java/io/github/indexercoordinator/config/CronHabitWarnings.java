@@ -55,11 +55,14 @@ record CronHabitWarnings(Values values, IndexerSettings job) {
             case "CRON_TZ" ->
                 Timetable.of(job)
                         .filter(times -> !times.zone().getId().equals(value))
-                        .map(times -> "write scheduleZone: " + value);
+                        .map(times -> "Debian and Ubuntu ignore it too, so check when the line ran;"
+                                + " to run in that zone, write scheduleZone: " + value);
             case "MAILTO" ->
                 when(
                         !value.isEmpty(),
-                        "add a mail target to notify.targets, with to: " + (value.contains("@") ? value : "ADDRESS"));
+                        "for alerts about a successful run's output, set warnOnOutput: true;"
+                                + " for any mail, add a mail target to notify.targets, with to: "
+                                + (value.contains("@") ? value : "ADDRESS"));
             case "MAILFROM" -> Optional.of("in a mail target under notify.targets, write from: " + value);
             case "RANDOM_DELAY" ->
                 Optional.of("remove it; the delay counts toward timeout and holds the lock, so only if it is"

@@ -114,7 +114,10 @@ final class CommandWarningsTest {
         php artisan queue:work                  => remove the job, and run it as
         'job &'                                 => add wait $! after it
         'job &'                                 => which ignores its exit code
-        'job | grep x'                          => remove grep, because
+        'job | grep x'                          => remove grep if it only shortens the log
+        'job | grep -v private > export'        => { grep … || test $? = 1; }
+        job, env: { MAILTO: ops@example.com }   => warnOnOutput: true
+        job, schedule: '@hourly', env: { CRON_TZ: Asia/Tokyo } => Debian and Ubuntu ignore
         'job | grep x', successCodes: [0, 1]    => exit code 1 stays hidden
         'job {a,b}'                             => to continue after a failed command, write command: [bash, -c, 'LINE']
         job now, env: { SHELL: /bin/bash }      => to continue after a failed command, write command: [bash, -c, 'LINE']

@@ -20,6 +20,9 @@ public record CommandWarnings(
 
     private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
 
+    private static final String HANDLE_GREP = "; remove grep if it only shortens the log, or else write"
+            + " { grep … || test $? = 1; } with shell: bash. successCodes: [0, 1] would hide failures";
+
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
 
     private static final Pattern SCHEDULE = Pattern.compile("^\\h*([\\d*][\\d*/,-]*\\h+){3}\\S+\\h+\\S+\\h");
@@ -54,10 +57,9 @@ public record CommandWarnings(
         if (endsWithGrepFilter(steps)) {
             warnings.add(
                     String.join(" ", command).contains("pipefail")
-                            ? "the final grep fails the run if it prints nothing; remove grep, because successCodes: [0, 1] would also hide failures"
-                                    + GUIDE
+                            ? "the final grep fails the run if it prints nothing" + HANDLE_GREP + GUIDE
                             : "the final grep decides the exit code, so a run that prints nothing fails, and a failure that"
-                                    + " prints something succeeds; remove grep, because successCodes: [0, 1] would hide every failure"
+                                    + " prints something succeeds" + HANDLE_GREP
                                     + GUIDE);
         }
         line.filter(text -> ShellLine.usesPosixShell(command))
