@@ -50,6 +50,12 @@ public record CronHost(String user, Map<String, String> homes, ZoneId zone, bool
         }
     }
 
+    /** Whether the line sleeps, so that its work can start later than its times say. */
+    public boolean sleeps(Crontab.Entry entry) {
+        return Step.of(new CronCommand(entry.command(), variablesOf(entry)).expandedLine()).stream()
+                .anyMatch(step -> step.name().equals("sleep"));
+    }
+
     String userOf(Crontab.Entry entry) {
         return entry.user().isEmpty() ? user : entry.user();
     }

@@ -29,13 +29,19 @@ final class CrontabLineChecks {
     private static final Duration SPAN = Duration.ofDays(366);
     private static final int MAX_CALLS = 5000;
     private static final TriggerSlot MINUTE = new TriggerSlot(Duration.ofMinutes(1));
+    private static final String SKIPPED_CALL = "; first move any redirection, pipe or later command into the command"
+            + " that exec runs, because a skipped call exits 0 without output (docs/migrating-from-cron.md)";
 
     private final Configuration configuration;
     private final boolean hasSharedStore;
     private final Map<String, Invocation> commands = new HashMap<>();
 
     /** A crontab line, whose times are empty for {@code @reboot} and for those that cannot be translated. */
-    private record Line(String place, boolean atReboot, Optional<Timetable> times) {
+    private record Line(String place, Crontab.Entry entry, Optional<Timetable> times, boolean sleeps) {
+        boolean atReboot() {
+            return entry.times().equals("@reboot");
+        }
+
         Finding warning(String what, String advice) {
             return Finding.warning(CrontabChecks.SUBJECT, place + " " + what, advice);
         }
@@ -50,7 +56,7 @@ final class CrontabLineChecks {
     }
 
     List<Finding> of(String place, Crontab.Entry entry, CronHost host) {
-        Line line = new Line(place, entry.times().equals("@reboot"), host.timesOf(entry));
+        Line line = new Line(place, entry, host.timesOf(entry), host.sleeps(entry));
         List<Invocation> unlocked = Invocation.of(entry, host);
         List<CoordinatorCall> calls =
                 line.atReboot() ? List.of() : CoordinatorCall.in(entry, host, configuration.file());
@@ -91,7 +97,12 @@ final class CrontabLineChecks {
         } catch (UnfitException | IllegalArgumentException callIsRejected) {
             return Optional.empty();
         }
-        return Optional.of(line.warning("starts " + job.id() + " in addition to its schedule", removal(line, job)));
+        // The import gives each user's line its own job, even if their commands are equal.
+        String exception = call.locksOneJob() && !call.jobs().contains(job.id())
+                ? "keep the line if its user, variables or input make it do different work; otherwise "
+                : "";
+        return Optional.of(
+                line.warning("starts " + job.id() + " in addition to its schedule", exception + removal(line, job)));
     }
 
     private Optional<Finding> ofUnscheduled(Line line, CoordinatorCall call, IndexerSettings job) {
@@ -102,7 +113,7 @@ final class CrontabLineChecks {
         return Optional.of(line.warning(
                 "can run " + job.id() + " once for each server that has this line",
                 "for one run in the fleet, add --slot after " + (call.isExec() ? "exec" : "trigger")
-                        + " on every server"));
+                        + " on every server" + (call.isExec() ? SKIPPED_CALL : "")));
     }
 
     /** False for a trigger that reacts to other work, and for an {@code exec} that only borrows the job's lock. */
@@ -127,16 +138,28 @@ final class CrontabLineChecks {
 
     private static String removal(Line line, IndexerSettings job) {
         return "remove this call on every server and from any tool that deploys it, because the nodes start the job"
-                + (sharesSlots(line, MINUTE, job)
+                + (!line.sleeps() && sharesSlots(line, MINUTE, job)
                         ? ""
                         : "; if you need the line's times, add them to the job's schedule, in its scheduleZone");
     }
 
     /** The shell keeps {@code cd}, pipes and redirections under the lock. */
     private String prefix(Line line, IndexerSettings job) {
-        return "on every server, write the line's command as indexer-coordinator exec "
-                + (hasSharedStore && !line.atReboot() ? "-q --slot " : "") + job.id()
-                + " -- sh -c 'COMMAND', with the full path of indexer-coordinator (docs/migrating-from-cron.md)";
+        boolean usesSlot = hasSharedStore && !line.atReboot();
+        String shell = line.entry().variables().getOrDefault("SHELL", "/bin/sh").endsWith("/sh") ? "sh" : "$SHELL";
+        String advice = "on every server, write the line's command as indexer-coordinator exec "
+                + (usesSlot ? "-q --slot " : "") + job.id() + " -- " + shell
+                + " -c 'COMMAND', with the full path of indexer-coordinator";
+        if (line.entry().command().contains("'")) {
+            advice += "; first move the command into a script, because it contains single quotes";
+        }
+        if (line.entry().command().replace("\\%", "").contains("%")) {
+            advice += "; keep an unescaped % and its input after the closing quote";
+        }
+        if (usesSlot && line.sleeps()) {
+            advice += "; --slot allows one run per minute, so for more, replace the lines with an @every schedule";
+        }
+        return advice + " (docs/migrating-from-cron.md)";
     }
 
     /** Whether each call of the line gets the id of a scheduled run, so that only one of the two starts. */

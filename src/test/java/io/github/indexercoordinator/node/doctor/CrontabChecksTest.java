@@ -86,6 +86,11 @@ final class CrontabChecksTest {
         30 * * * * bin/feed                                  ¦ add them to the job's schedule
         @hourly bin/upload                                   ¦ lock; remove this call
         @hourly cd /srv && bin/manual                        ¦ exec -q --slot manual -- sh -c 'COMMAND'
+        @hourly bin/manual > 'a b'                           ¦ move the command into a script
+        @hourly bin/manual%input                             ¦ keep an unescaped % and its input after
+        * * * * * sleep 30; bin/manual                       ¦ one run per minute
+        @hourly sleep 1800; bin/feed                         ¦ add them to the job's schedule
+        @hourly $IC exec prefixed -- bin/dump > dump.sql     ¦ a skipped call exits 0 without output
         @reboot bin/feed                                     ¦ exec feed -- sh -c 'COMMAND'
         @hourly $IC exec feed -- bin/feed                    ¦ starts feed in addition to its schedule
         @hourly cd /srv/bin && $IC exec feed -- ./feed       ¦ in addition to its schedule
@@ -178,6 +183,22 @@ final class CrontabChecksTest {
                 .hasSize(1);
         assertThat(warnings(jobs, "@daily " + Files.createSymbolicLink(bin.resolve("purge"), program)))
                 .isEmpty();
+    }
+
+    @Test
+    void prefixKeepsTheShellOfTheCrontab() throws Exception {
+        assertThat(warnings(SCHEDULED_JOBS, "SHELL=/bin/bash\n@hourly source .env && bin/manual"))
+                .singleElement()
+                .asString()
+                .contains("manual -- $SHELL -c 'COMMAND'");
+    }
+
+    @Test
+    void importedLineWithAJobOfItsOwnIsKeptIfItsWorkDiffers() throws Exception {
+        assertThat(warnings(SCHEDULED_JOBS, "@hourly $IC exec -q --slot prefixed -- /bin/sh -c 'STORE=fr bin/feed'"))
+                .singleElement()
+                .asString()
+                .contains("keep the line if its user, variables or input");
     }
 
     private List<String> warnings(String jobs, String line) throws Exception {
