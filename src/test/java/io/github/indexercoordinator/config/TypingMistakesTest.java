@@ -134,7 +134,7 @@ final class TypingMistakesTest {
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
             command: [curl, http://host/x?a=1]  ¦ contains ? needs quotes
             timeout: never                      ¦ write 0s
-            schedule: '0 3 LW * *'              ¦ write L for the last day
+            schedule: '0 3 LW * *'              ¦ L (the last day of the month)
             schedule: '0 3 ? * 6#3'             ¦ needs the day's name
             """)
     void anErrorNamesItsCause(String setting, String cause) {
