@@ -46,11 +46,12 @@ final class NodeRulesTest {
     void fileThatLacksTheJobsOfAnApplicationIsNotToBeDeployed() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("", "command: []");
         var inCode = new SnapshotBuilder("", "command: [], ttl: 90s").configuration;
-        fleet.node("app", Duration.ZERO, inCode, JsonObject.of("handlers", JsonArray.of("price")));
+        fleet.node("web1", Duration.ZERO, inCode, JsonObject.of("handlers", JsonArray.of("price")));
+        fleet.node("web2", Duration.ZERO, inCode, JsonObject.of("handlers", JsonArray.of("price")));
 
         assertThat(fleet.report().problems())
-                .singleElement()
-                .satisfies(problem ->
+                .hasSize(2)
+                .allSatisfy(problem ->
                         assertThat(problem.remedy()).contains("in its code").doesNotContain("Deploy"));
     }
 
