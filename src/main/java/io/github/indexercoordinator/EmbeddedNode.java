@@ -295,9 +295,10 @@ public final class EmbeddedNode {
          * Adds a job, or supplies the code of a job that the file defines without a command.
          *
          * <p><b>The run ends when the job returns, and a returned value is ignored.</b> Wait for asynchronous work: use
-         * {@code context -> service.work().block()} for a {@code Mono}, and {@code context -> service.work().join()}
-         * for an {@code @Async} method's {@code CompletableFuture}. For a Vert.x future, use {@link #asyncJob(String,
-         * JobHandler)}.
+         * {@code context -> service.work().toFuture().join()} for a {@code Mono}, and {@code context ->
+         * service.work().join()} for an {@code @Async} method's {@code CompletableFuture}. Avoid {@code block()} and
+         * {@code get()}, because an interrupt ends them, and frees the lock while the work continues. For a Vert.x
+         * future, use {@link #asyncJob(String, JobHandler)}.
          *
          * @param name the job's name
          * @param job its work
