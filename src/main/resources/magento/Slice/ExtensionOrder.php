@@ -34,26 +34,17 @@ final class ExtensionOrder
     {
     }
 
-    /**
-     * Call this before the first view of a pass.
-     *
-     * @param callable(ViewQueue): void $recoverLateRows
-     */
-    public function begin(callable $recoverLateRows): void
+    /** Call this before the catalog's turn in the first pass of a run. */
+    public function fixDueVersion(ViewQueue $queue): void
     {
-        $isFirst = !$this->state->due && $this->state->only === null;
-        $queues = array_intersect_key($this->views->queues, $this->views->awaited);
-        $queues = array_filter($queues, fn (ViewQueue $queue): bool => $queue->log->exists());
-        foreach ($queues as $id => $queue) {
-            $version = $queue->reloadVersion();
-            if ($isFirst) {
-                if ($queue->unprocessed($version)) {
-                    $recoverLateRows($queue);
-                }
-                $this->state->due[$id] = $queue->log->head();
-            }
-            $this->committed[$id] = $queue->log->firstVersions($version, $this->state->due[$id] ?? 0);
-        }
+        $this->state->due[$queue->id] = $queue->log->head();
+    }
+
+    /** Call this before the catalog's turn in each pass. Otherwise, the view waits while the catalog has changes. */
+    public function readDueRows(ViewQueue $queue): void
+    {
+        $due = $this->state->due[$queue->id] ?? 0;
+        $this->committed[$queue->id] = $queue->log->firstVersions($queue->reloadVersion(), $due);
     }
 
     /** The run does not wait for a view that is postponed or left to a rebuild, nor for those that follow it. */
@@ -88,7 +79,7 @@ final class ExtensionOrder
         if (!$changed) {
             return $head;
         }
-        if (!$behind && isset($this->state->due[$queue->id])) {
+        if (!$behind && isset($this->state->due[$queue->id], $this->committed[$queue->id])) {
             // Stops before a row that has committed late, which the catalog sees only in the next pass.
             return $queue->log->versionAfter($queue->reloadVersion(), $this->committed[$queue->id]);
         }

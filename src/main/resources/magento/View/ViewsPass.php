@@ -130,13 +130,7 @@ final class ViewsPass
         $slices = new Slices($this->shop, $this->views, $queues, $state);
         $updater = new ViewUpdater($this->shop, $this->views, $this->dependencies, $slices, $this->journal, $limits);
         $isLast = $state->retries >= ($this->scheduled ? 2 : 1);
-        $slices->order->begin(function (ViewQueue $queue) use ($updater): void {
-            try {
-                $this->waits->limit($queue->record->postponedSince, fn () => $updater->prepare($queue));
-            } catch (Throwable) {
-                $this->shop->database->rollBack(); // The view meets the same error in its turn.
-            }
-        });
+        $this->readExtensionViews($updater, $slices->order);
         $failed = false;
         foreach ($queues as $id => $queue) {
             if (!$this->attempt($updater, $slices->order, $queue, $isLast)) {
@@ -147,6 +141,33 @@ final class ViewsPass
         $slices->order->publish(array_keys($queues));
         $state->retries = $failed ? $state->retries + 1 : 0;
         return $slices;
+    }
+
+    private function readExtensionViews(ViewUpdater $updater, ExtensionOrder $order): void
+    {
+        $isFirst = !$this->state->due && $this->state->only === null;
+        $read = function (ViewQueue $queue) use ($updater, $order, $isFirst): void {
+            if (!$queue->log->exists()) {
+                return;
+            }
+            if ($isFirst) {
+                if ($queue->unprocessed($queue->reloadVersion())) {
+                    $updater->prepare($queue); // Late rows are due too.
+                }
+                $order->fixDueVersion($queue);
+            }
+            $order->readDueRows($queue);
+        };
+        $queues = array_intersect_key($this->views->queues, $this->views->awaited);
+        foreach (array_diff_key($queues, array_flip($this->state->blocked)) as $queue) {
+            try {
+                $this->waits->limit($queue->record->postponedSince, fn () => $read($queue));
+            } catch (Throwable $error) {
+                // The view meets the same error in its turn, but after a timeout it does not wait as long again.
+                $this->shop->database->rollBack();
+                $this->waits->isTimeout($error);
+            }
+        }
     }
 
     /** @return list<string>|null the postponed views that were not tried in this minute, and their dependents */

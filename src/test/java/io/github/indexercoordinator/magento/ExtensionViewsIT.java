@@ -69,6 +69,22 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
+    void aLockedChangelogPostponesOnlyItsView() throws Exception {
+        shop.change(PRICE, 7);
+        MysqlProbe writer = beginChange(FEED, 1);
+        writer.tell("LOCK TABLES m2_feed_view_cl WRITE");
+
+        assertThat(watchRun()).contains("feed_view: postponed");
+        shop.change(PRICE, 8);
+        watchRun();
+        assertThat(indexed(PRICE)).hasSize(2);
+
+        writer.tell("UNLOCK TABLES");
+        scheduledRun();
+        assertThat(indexed(FEED)).hasSize(1);
+    }
+
+    @Test
     void waitsForARebuildThatEndsDuringThePass() throws Exception {
         shop.setStatus(PRICE, "working");
         changeProduct(7);
