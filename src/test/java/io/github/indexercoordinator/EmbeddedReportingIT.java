@@ -17,6 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** What an application learns from a node without HTTP or alert targets. */
 final class EmbeddedReportingIT {
@@ -58,6 +60,50 @@ final class EmbeddedReportingIT {
                 .containsSubsequence("lock-won", "skipped", "failed");
         assertThat(events).noneMatch(event -> event.getBoolean("onVertx"));
         assertThat(warnings("listener failed")).hasSameSizeAs(events);
+    }
+
+    @Test
+    void awaitedMonoFailsTheRun() throws Exception {
+        Mono<Void> work = Mono.error(new IllegalStateException("disk full"));
+        Promise<String> outcome = Promise.promise();
+        EmbeddedNode node = start(node("app")
+                .job("export", context -> work.toFuture().join())
+                .onEvent(event -> recordOutcome(event, outcome)));
+        eventually("the node is ready", node::isReady);
+
+        answer(node.trigger("export"));
+
+        assertThat(answer(outcome.future())).isEqualTo("failed");
+    }
+
+    @Test
+    void awaitedMonoHoldsItsLockAfterATimeout() throws Exception {
+        Sinks.Empty<Void> work = Sinks.empty();
+        Promise<Thread> interrupted = Promise.promise();
+        Promise<String> outcome = Promise.promise();
+        EmbeddedNode node = start(node("app")
+                .job("export", context -> {
+                    Thread thread = Thread.currentThread();
+                    context.stopRequested().onSuccess(requested -> interrupted.tryComplete(thread));
+                    work.asMono().toFuture().join();
+                })
+                .set("jobs.export.timeout", "1s")
+                .onEvent(event -> recordOutcome(event, outcome)));
+        eventually("the node is ready", node::isReady);
+        try {
+            answer(node.trigger("export"));
+            Thread thread = answer(interrupted.future());
+            eventually(
+                    "the job has handled the interrupt",
+                    () -> !thread.isInterrupted() && thread.getState() != Thread.State.RUNNABLE);
+
+            assertThat(answer(node.trigger("export")).getString("event")).isEqualTo("skipped");
+            assertThat(work.currentSubscriberCount()).isOne();
+            assertThat(outcome.future().isComplete()).isFalse();
+        } finally {
+            work.tryEmitEmpty().orThrow();
+        }
+        assertThat(answer(outcome.future())).isEqualTo("timed-out");
     }
 
     @Test
@@ -118,6 +164,12 @@ final class EmbeddedReportingIT {
         EmbeddedNode node = answer(builder.start());
         nodes.add(node);
         return node;
+    }
+
+    private static void recordOutcome(JsonObject event, Promise<String> outcome) {
+        if (event.getString("event").equals("released")) {
+            outcome.tryComplete(event.getString("outcome"));
+        }
     }
 
     private List<String> warnings(String text) {

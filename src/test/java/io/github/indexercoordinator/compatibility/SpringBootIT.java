@@ -9,6 +9,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.Ports;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,6 +113,41 @@ final class SpringBootIT {
                 .getOutputStream()
                 .close();
         awaitOutput("released", "report succeeded");
+    }
+
+    @Test
+    void flywayMigratesAnEmptyDatabaseFirstWithEagerBeans() throws Exception {
+        start("eager", buildWithFlywayAndRedis());
+
+        awaitOutput("eager", "rows: []");
+        assertThat(output("eager")).containsSubsequence("Successfully applied 1 migration", "connected to MySQL");
+    }
+
+    @Test
+    void healthIsDownUntilTheStoreAcceptsThePassword() throws Exception {
+        copyExample(BOOT_3, "4.2.22.Final");
+        addDependency("org.springframework.boot", "spring-boot-starter-web");
+        maven("-Dmaven.test.skip");
+        stores.redis().tell("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all");
+        String mistyped = stores.redisServer().uri().replace("//", "//app:mistyped@");
+        int port = Ports.free();
+        start("app", Map.of("REDIS_URL", mistyped, "SERVER_ADDRESS", "127.0.0.1", "SERVER_PORT", "" + port));
+        awaitOutput("app", "Started Application");
+
+        assertThat(healthStatus(port)).as("health with a wrong password").isEqualTo(503);
+
+        stores.redis().tell("ACL", "SETUSER", "app", ">mistyped");
+        pollSlowly("the application is healthy", () -> healthStatus(port) == 200);
+    }
+
+    @Test
+    void testContextsFireNoScheduleAndShareNoLocks() throws Exception {
+        copyExample(BOOT_3, "4.2.22.Final");
+        Files.copy(
+                Path.of("src/test/resources/spring/CachedContextTest.java.txt"),
+                folder.resolve("src/test/java/example/CachedContextTest.java"));
+
+        maven("-Dtest=CachedContextTest");
     }
 
     @Test
@@ -239,7 +275,6 @@ final class SpringBootIT {
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
                 folder.resolve("target/application.jar").toString());
-        application.environment().putAll(settings);
         application
                 .environment()
                 .putAll(Map.of(
@@ -251,6 +286,7 @@ final class SpringBootIT {
                         "5s",
                         "XDG_STATE_HOME",
                         folder.resolve(node + "-state").toString()));
+        application.environment().putAll(settings);
         return launch(node, application);
     }
 
@@ -274,6 +310,16 @@ final class SpringBootIT {
                 node + " prints " + text,
                 () -> output(node).contains(text) || output(node).contains("Application run failed"));
         assertThat(output(node)).contains(text);
+    }
+
+    private static int healthStatus(int port) throws Exception {
+        URI health = URI.create("http://127.0.0.1:" + port + "/actuator/health");
+        var connection = (HttpURLConnection) health.toURL().openConnection();
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
     }
 
     private List<Instant> slots() throws Exception {
