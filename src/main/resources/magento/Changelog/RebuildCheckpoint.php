@@ -37,14 +37,14 @@ final class RebuildCheckpoint
             if (!$view->isEnabled() || !$log->exists()) {
                 continue;
             }
+            // An extension's rebuild covers no row: it may index nothing, or read a catalog index that is behind.
+            $covers = in_array($id, StandardIndexers::ALL, true);
             // The rows are read first: whatever changes the stamps then starts after all of these rows were committed.
-            $rows = array_slice($log->versions(0)->ranges(), 0, self::MAX_RANGES);
-            // An extension's rebuild does not cover a change that the catalog has yet to index.
-            $covers = in_array($id, StandardIndexers::ALL, true) || !self::isCatalogBehind($shop);
+            $rows = $covers ? array_slice($log->versions(0)->ranges(), 0, self::MAX_RANGES) : [];
             $checkpoint = new self(
                 $database,
                 $view->getId(),
-                new VersionSet($covers ? $rows : []),
+                new VersionSet($rows),
                 $id,
                 self::indexerStamp($database, $id),
                 self::viewStamp($database, $view->getId())
@@ -53,19 +53,6 @@ final class RebuildCheckpoint
                 $database->setFlag("rebuild_$checkpoint->view", $checkpoint->fields());
             }
         }
-    }
-
-    private static function isCatalogBehind(Shop $shop): bool
-    {
-        foreach (array_intersect(array_keys($shop->indexers()), StandardIndexers::CATALOG) as $id) {
-            $view = $shop->indexer($id)->getView();
-            $log = new ChangelogTable($shop->database, $view);
-            $version = (int) $view->getState()->loadByView($view->getId())->getVersionId();
-            if ($shop->isRebuilding($id) || ($view->isEnabled() && $log->exists() && $log->head() > $version)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     public static function find(Database $database, string $view): ?self

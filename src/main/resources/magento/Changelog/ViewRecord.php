@@ -37,8 +37,9 @@ final class ViewRecord
     /** @param int $version the view's version, which counts as processed if the view has no record yet */
     public function __construct(private Database $database, private string $view, int $version)
     {
-        $this->processed = $version;
         $this->stored = $database->flag("view_$view");
+        // If a rebuild has set the version, its checkpoint decides whether that row is processed.
+        $this->processed = !$this->stored && RebuildCheckpoint::find($database, $view) !== null ? 0 : $version;
         foreach (array_intersect_key($this->stored, $this->fields() + $this->optional()) as $field => $value) {
             $this->$field = $value;
         }

@@ -274,6 +274,19 @@ final class ExtensionViewsIT extends PhpScriptFixture {
         assertThat(shop.trace()).containsSubsequence("index " + PRICE + " 8", "index feed_view 8");
     }
 
+    /** Some extensions index nothing in a rebuild, and still report success. */
+    @Test
+    void ownRebuildKeepsItsBacklogAndWhenBehindDoesNotRepeatIt() throws Exception {
+        changeFirst(FEED, 1200);
+        shop.setStatus("feed", "invalid");
+        run(0, PhpScript.REINDEX_INVALID, "feed");
+
+        run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+
+        assertThat(indexed(FEED)).hasSize(1200);
+        assertThat(shop.database().state("feed")).isEqualTo("valid");
+    }
+
     @Test
     void whenBehindAppliesOnlyAfterTheWait() throws Exception {
         shop.setStatus(PRICE, "working");
