@@ -12,8 +12,6 @@ final class Cost
 {
     private const PATIENCE = 3600;
     private const RULE = 'save a rule';
-    private const RULE_CPU_TARGET = 1.2;
-    private const BACKLOG_TIME_TARGET = 1.3;
 
     private LargeCatalog $catalog;
     /** Called repeatedly while a change is being made. */
@@ -50,9 +48,7 @@ final class Cost
         $this->report('start the nodes after cron has rebuilt the rules', null, $start, "$allowed products", $isMet);
 
         $nodes = $this->underNodes($this->saveRule(...));
-        $bound = sprintf('no view update; CPU time %.2f times', $nodes->cpu / $cron[self::RULE]->cpu);
-        $bound .= " cron's, target " . self::RULE_CPU_TARGET;
-        $this->report(self::RULE, $cron[self::RULE], $nodes, $bound, !$nodes->entities);
+        $this->report(self::RULE, $cron[self::RULE], $nodes, 'no view update', !$nodes->entities);
         $usages = [];
         foreach ($cases as $name => [$change, $bound, $isMet]) {
             $usages[$name] = $this->underNodes($change);
@@ -136,9 +132,13 @@ final class Cost
         $isMet = array_sum($killed->entities) <= 1.05 * $allowed;
         $this->report("{$this->backlogCase()} with $kills kills", null, $killed, 'one more slice each', $isMet);
 
-        echo "behind the backlog (target: " . self::BACKLOG_TIME_TARGET . " times cron's time to work it off)\n";
+        echo "behind the backlog (bound: the nodes purge every change)\n";
         foreach (['cron' => $cron, 'nodes' => $undisturbed, 'killed' => $killed] as $name => $usage) {
-            printf("     %s: %.2f times; %s\n", $name, $usage->seconds / $cron->seconds, array_shift($this->urgent));
+            $changes = array_shift($this->urgent);
+            $isMet = $name === 'cron' || $changes->arePurged();
+            $ratio = $usage->seconds / $cron->seconds;
+            printf("%4s %s: %.2f times cron's time; %s\n", $isMet ? '' : 'FAIL', $name, $ratio, $changes);
+            $this->passed = $this->passed && $isMet;
         }
     }
 

@@ -50,8 +50,8 @@ final class Overlap
         $rebuilt = $this->shop->indexRows();
         $differences = count(array_diff($incremental, $rebuilt)) + count(array_diff($rebuilt, $incremental));
         printf("%d of %d index rows differ from a clean rebuild\n", $differences, count($rebuilt));
-        echo "targets: nothing lost, stale or different; under the steady load, at most one purge request per run\n";
-        printf("         and %.1f times cron's product tags\n", self::MAX_TAG_RATIO);
+        echo "bounds: nothing lost, stale or different; under the steady load, at most one purge request per run\n";
+        printf("        and %.1f times cron's product tags\n", self::MAX_TAG_RATIO);
         return $steady['lost'] + $steady['stale'] + $heavy['lost'] + $heavy['stale'] + $differences === 0
             && $steady['requests'] <= $steady['runs']
             && $steady['products'] <= self::MAX_TAG_RATIO * $cron['products'];

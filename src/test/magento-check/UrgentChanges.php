@@ -7,8 +7,6 @@ namespace IndexerCoordinator\Check;
 /** Measures how long a price change and a stock change wait behind a backlog. */
 final class UrgentChanges
 {
-    private const TARGET = 10;
-
     private string $log;
     private Process $process;
 
@@ -24,7 +22,20 @@ final class UrgentChanges
         return !$this->process->isRunning();
     }
 
+    public function arePurged(): bool
+    {
+        return is_finite(max($this->delays()[0]));
+    }
+
     public function __toString(): string
+    {
+        [$prices, $stocks] = $this->delays();
+        $format = '%d changes: a price in search and purged after %s, stock indexed after %s';
+        return sprintf($format, count($prices), self::spread($prices), self::spread($stocks));
+    }
+
+    /** @return array{list<float>, list<float>} in seconds, of the prices and of the stock quantities */
+    private function delays(): array
     {
         $prices = $stocks = [];
         foreach (file(TestShop::WORK . "/$this->log") as $line) {
@@ -33,8 +44,7 @@ final class UrgentChanges
             $prices[] = max($times['price'], $purged) - $times['committed'];
             $stocks[] = $times['stock'] - $times['committed'];
         }
-        $format = '%d changes: a price in search and purged after %s, stock indexed after %s; target %d s';
-        return sprintf($format, count($prices), self::spread($prices), self::spread($stocks), self::TARGET);
+        return [$prices, $stocks];
     }
 
     /** @param non-empty-list<float> $delays */

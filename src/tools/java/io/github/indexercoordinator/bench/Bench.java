@@ -3,7 +3,7 @@ package io.github.indexercoordinator.bench;
 import io.github.indexercoordinator.testing.Site;
 import java.util.List;
 
-/** Measures, and prints a Markdown table. Exit 0 also if a goal is missed: the figures depend on the machine. */
+/** Measures, and prints a Markdown table. Exits 1 for a wrong result or an exceeded count, but never for a time. */
 public final class Bench {
     private static final List<String> PARTS = List.of(
             "commands",
@@ -54,7 +54,7 @@ public final class Bench {
             }
             site.stopNodes();
         }
-        System.exit(0);
+        System.exit(report.exitCode());
     }
 
     private static Part part(String name) {

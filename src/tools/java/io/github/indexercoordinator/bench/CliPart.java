@@ -13,7 +13,6 @@ import java.util.List;
 final class CliPart implements Bench.Part {
     private static final String INDEXER = "catalog_product_price";
     private static final int TIMES = 9;
-    private static final double GOAL_SECONDS = 1;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -45,7 +44,7 @@ final class CliPart implements Bench.Part {
         Samples warm = Samples.of(fast);
         String figure = warm.spread("%.2f s") + "; without the class archive "
                 + Samples.of(slow).spread("%.2f s");
-        report.row("`" + what + "`", figure, "< 1 s", warm.median() < GOAL_SECONDS);
+        report.row("`" + what + "`", figure);
     }
 
     private static double seconds(CommandScript script, List<String> words) throws Exception {

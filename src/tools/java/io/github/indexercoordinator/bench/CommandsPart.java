@@ -33,7 +33,7 @@ final class CommandsPart implements Bench.Part {
         Map<String, Integer> calls = stats.calls();
         // Each skip is counted by one HINCRBY of the script that publishes it; what remains is the race.
         double race = (count(calls, "evalsha") + count(calls, "eval") - count(calls, "hincrby")) / (double) TIMES;
-        report.row("a lost race", "%.2f commands (and 1 that publishes the skip)".formatted(race), "1", race <= 1);
+        report.check("a lost race", "%.2f commands (and 1 that publishes the skip)".formatted(race), "1", race <= 1);
     }
 
     private static void runs(RespConnection redis, EventFeed events, CommandStats stats, Report report)
@@ -42,7 +42,7 @@ final class CommandsPart implements Bench.Part {
         run(redis, events, TIMES);
         Map<String, Integer> calls = stats.calls();
         double commands = (count(calls, "evalsha") + count(calls, "eval")) / (double) TIMES;
-        report.row(
+        report.check(
                 "a run, from lock to release",
                 "%.2f commands, publishing included".formatted(commands),
                 "≤ 3",

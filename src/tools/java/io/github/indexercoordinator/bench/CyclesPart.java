@@ -18,7 +18,6 @@ import java.util.random.RandomGenerator;
 /** A run's way through Redis, with its record and its events, against two bare commands and against Redisson's lock, in the same run. */
 final class CyclesPart implements Bench.Part {
     private static final int MANY = 64;
-    private static final double RATE_GOAL = 1.2;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -31,15 +30,14 @@ final class CyclesPart implements Bench.Part {
         Cycle bare = BareCycle.over(link).await(10, TimeUnit.SECONDS);
         Loops loops = new Loops(vertx.getOrCreateContext());
         try (RedissonCycle redisson = new RedissonCycle(uri)) {
-            one(report, "two bare commands", Duel.fight(loops, run, bare, 1, 1000), 0);
-            one(report, "Redisson's lock", Duel.fight(loops, run, redisson, 1, 1000), 1);
-            many(report, "two bare commands", Duel.fight(loops, run, bare, MANY, 8_000), 0);
-            many(report, "Redisson's lock", Duel.fight(loops, run, redisson, MANY, 8_000), RATE_GOAL);
+            one(report, "two bare commands", Duel.fight(loops, run, bare, 1, 1000));
+            one(report, "Redisson's lock", Duel.fight(loops, run, redisson, 1, 1000));
+            many(report, "two bare commands", Duel.fight(loops, run, bare, MANY, 8_000));
+            many(report, "Redisson's lock", Duel.fight(loops, run, redisson, MANY, 8_000));
             many(
                     report,
                     "Redisson's lock (ours also publishes both events)",
-                    Duel.fight(loops, told, redisson, MANY, 8_000),
-                    0);
+                    Duel.fight(loops, told, redisson, MANY, 8_000));
         }
         stores.close().await(10, TimeUnit.SECONDS);
         vertx.close().await(10, TimeUnit.SECONDS);
@@ -71,21 +69,16 @@ final class CyclesPart implements Bench.Part {
                 member -> new LockStores.Member(new QuietStore(member.store()), true, member.commandTimeout()));
     }
 
-    /** @param goal how many times theirs it may take; 0: none is set */
-    private static void one(Report report, String than, Duel duel, double goal) {
+    private static void one(Report report, String than, Duel duel) {
         Samples ratio = duel.ratio(block -> block.each().median());
         String ours = Samples.micros(duel.ours(block -> block.each().median()).median());
         String theirs = Samples.micros(duel.bare(block -> block.each().median()).median());
         String figure = "p50 %s, theirs %s: × %s".formatted(ours, theirs, ratio.spread("%.2f"));
         String what = "sequential lock and release with ledger updates, compared with " + than;
-        if (goal == 0) {
-            report.row(what, figure);
-        } else {
-            report.row(what, figure, "≤ %.0f ×".formatted(goal), ratio.median() <= goal);
-        }
+        report.row(what, figure);
     }
 
-    private static void many(Report report, String than, Duel duel, double goal) {
+    private static void many(Report report, String than, Duel duel) {
         Samples ratio = duel.ratio(Loops.Block::perSecond);
         String figure = "%.0f/s, theirs %.0f/s: × %s"
                 .formatted(
@@ -93,10 +86,6 @@ final class CyclesPart implements Bench.Part {
                         duel.bare(Loops.Block::perSecond).median(),
                         ratio.spread("%.2f"));
         String what = "… " + MANY + " in flight, compared with " + than;
-        if (goal == 0) {
-            report.row(what, figure);
-        } else {
-            report.row(what, figure, "≥ %.1f ×".formatted(goal), ratio.median() >= goal);
-        }
+        report.row(what, figure);
     }
 }

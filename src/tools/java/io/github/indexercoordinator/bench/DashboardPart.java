@@ -18,8 +18,6 @@ final class DashboardPart implements Bench.Part {
     private static final Duration MEASURED = Duration.ofSeconds(60);
     // Each run makes three: two nodes hear the trigger, one runs it, one skips it, and it ends.
     private static final Duration BETWEEN_TRIGGERS = Duration.ofMillis(300);
-    private static final double GOAL_PERCENT = 10;
-    private static final double GOAL_MS = 1_000;
 
     private static final String LISTEN = """
             globalThis.seen = [];
@@ -62,22 +60,13 @@ final class DashboardPart implements Bench.Part {
         double page = 100 * (after.page - before.page) / clock;
         double browser = 100 * (after.browser - before.browser) / clock;
         report.row(
-                "dashboard, %d jobs, 10 events/s: page CPU".formatted(INDEXERS),
-                "%.1f %% of a core".formatted(page),
-                "< %.0f %%".formatted(GOAL_PERCENT),
-                page < GOAL_PERCENT);
-        report.row(
-                "… all browser processes, with software rendering",
-                "%.1f %% of a core".formatted(browser),
-                "< %.0f %%".formatted(GOAL_PERCENT),
-                browser < GOAL_PERCENT);
+                "dashboard, %d jobs, 10 events/s: page CPU".formatted(INDEXERS), "%.1f %% of a core".formatted(page));
+        report.row("… all browser processes, with software rendering", "%.1f %% of a core".formatted(browser));
         double slowest = latencies.quantile(1);
         report.row(
                 "… an event's `at` → visible on the page",
                 "p50 %.0f ms, p95 %.0f ms, max %.0f ms"
-                        .formatted(latencies.median(), latencies.quantile(0.95), slowest),
-                "< %.0f ms".formatted(GOAL_MS),
-                slowest < GOAL_MS);
+                        .formatted(latencies.median(), latencies.quantile(0.95), slowest));
     }
 
     private static Samples latencies(BrowserPage page) {

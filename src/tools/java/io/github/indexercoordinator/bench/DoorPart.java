@@ -22,7 +22,6 @@ final class DoorPart implements Bench.Part {
     private static final double HEARTBEAT_SECONDS = 1.5;
     private static final Duration WATCHED = Duration.ofSeconds(20);
     private static final int CALLS = 50;
-    private static final int SHORT_MS = 30;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -54,9 +53,7 @@ final class DoorPart implements Bench.Part {
             Samples all = Samples.ofNanos(nanos);
             report.row(
                     "socket lock and unlock, with " + stores,
-                    "p50 %s, p95 %s".formatted(Samples.micros(all.median()), Samples.micros(all.quantile(0.95))),
-                    "p50 < 1,000 µs",
-                    all.median() < 1e6);
+                    "p50 %s, p95 %s".formatted(Samples.micros(all.median()), Samples.micros(all.quantile(0.95))));
         }
     }
 
@@ -82,12 +79,12 @@ final class DoorPart implements Bench.Part {
                 }
             }
             double late = 0.99 * TTL_SECONDS - HEARTBEAT_SECONDS - least;
-            report.row(
+            report.check(
                     "%d connections hold %d names at ttl %.0f s: longest heartbeat delay in %d s"
                             .formatted(CONNECTIONS, 2 * CONNECTIONS, TTL_SECONDS, WATCHED.toSeconds()),
                     "%.0f ms".formatted(1000 * Math.max(0, late)),
-                    "≤ 1,000 ms",
-                    late <= 1);
+                    "no lease expired",
+                    least > 0);
         } finally {
             for (Program program : programs) {
                 program.close();
@@ -104,11 +101,7 @@ final class DoorPart implements Bench.Part {
         double line =
                 processorMillis(home.resolve("indexer-coordinator") + " trigger -q --slot=10m catalog_product_price");
         double status = processorMillis(home.resolve("indexer-coordinator") + " status >/dev/null");
-        report.row(
-                "CPU time of `status`, excluding the node",
-                "%.1f ms".formatted(status),
-                "< %d ms".formatted(SHORT_MS),
-                status < SHORT_MS);
+        report.row("CPU time of `status`, excluding the node", "%.1f ms".formatted(status));
         String exec = home.resolve("indexer-coordinator") + " exec catalog_product_price -- ";
         report.row(
                 "CPU time of `exec` and its guard, excluding the node",
@@ -118,9 +111,7 @@ final class DoorPart implements Bench.Part {
                 "curl -so /dev/null http://127.0.0.1:" + site.node("web1").port() + "/health/live");
         report.row(
                 "CPU time of `trigger -q --slot=10m`, excluding the node",
-                "%.1f ms; a `curl` %.1f ms".formatted(line, curl),
-                "less than a `curl`",
-                line < curl);
+                "%.1f ms; a `curl` %.1f ms".formatted(line, curl));
     }
 
     private static double millisToBegin(String exec) throws IOException {

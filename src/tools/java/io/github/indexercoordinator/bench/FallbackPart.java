@@ -32,7 +32,6 @@ final class FallbackPart implements Bench.Part {
     private static final String DATABASE = "shop";
     private static final int WARMING = 300;
     private static final int TIMES = 500;
-    private static final double GOAL = 5;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -119,9 +118,7 @@ final class FallbackPart implements Bench.Part {
         report.row(
                 "Redis known to be down: starting a run with MySQL " + where,
                 "p50 %s, a bare UPDATE, committed, %s: × %.1f"
-                        .formatted(Samples.micros(taken[0].median()), Samples.micros(taken[1].median()), ratio),
-                "≤ %.0f bare UPDATEs".formatted(GOAL),
-                ratio <= GOAL);
+                        .formatted(Samples.micros(taken[0].median()), Samples.micros(taken[1].median()), ratio));
     }
 
     /** Starts and bare changes, in turns. */
@@ -144,6 +141,7 @@ final class FallbackPart implements Bench.Part {
             once(cycle);
         }
         double each = (line.requests() - before) / (double) TIMES;
-        report.row("… round trips to MySQL per run, from lock to release", "%.2f".formatted(each), "≤ 7", each < 7.05);
+        report.check(
+                "… round trips to MySQL per run, from lock to release", "%.2f".formatted(each), "≤ 7", each < 7.05);
     }
 }

@@ -12,20 +12,20 @@ final class FloodPart implements Bench.Part {
         Path file = Files.writeString(site.folder().resolve("flood.yaml"), ManyPart.settings(site, "info"));
         JsonObject result = ManyPart.result(file, ManyNode.FLOODED);
         long latest = result.getLong("latestMs");
-        report.row(
+        report.check(
                 "%d leases at ttl %d s, 400 connections held open, 50,000 triggers published in %d ms: longest heartbeat delay"
                         .formatted(ManyPart.HELD, ManyPart.TTL_MILLIS / 1000, result.getLong("publishedMs")),
                 "%d ms (%d heartbeats)".formatted(latest, result.getLong("beats")),
-                "≤ 1,000 ms",
-                latest <= 1000);
+                "no lease lost",
+                ManyPart.keptLeases(result));
         long unanswered = result.getLong("unanswered");
-        report.row(
+        report.check(
                 "… `/health/live`, polled ten times a second during the flood",
                 "%d of %d unanswered; the slowest after %d ms"
                         .formatted(unanswered, result.getLong("asked"), result.getLong("slowestMs")),
                 "all answered",
                 unanswered == 0);
         int status = result.getInteger("status");
-        report.row("… `status` during the flood", "exit code " + status, "0", status == 0);
+        report.check("… `status` during the flood", "exit code " + status, "0", status == 0);
     }
 }

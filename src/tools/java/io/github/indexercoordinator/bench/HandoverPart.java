@@ -14,7 +14,6 @@ import java.util.Objects;
 final class HandoverPart implements Bench.Part {
     private static final String INDEXER = "catalog_product_price";
     private static final int ROUNDS = 6;
-    private static final double GOAL_MS = 500;
 
     private static final String LEASE_END = """
             local time = redis.call('TIME')
@@ -106,9 +105,6 @@ final class HandoverPart implements Bench.Part {
 
     private static void row(Report report, String what, Samples millis) {
         report.row(
-                what,
-                "p50 %.0f ms, max of %d: %.0f ms".formatted(millis.median(), millis.count(), millis.quantile(1)),
-                "≤ %.0f ms".formatted(GOAL_MS),
-                millis.quantile(1) <= GOAL_MS);
+                what, "p50 %.0f ms, max of %d: %.0f ms".formatted(millis.median(), millis.count(), millis.quantile(1)));
     }
 }

@@ -67,12 +67,9 @@ final class HistoryPart implements Bench.Part {
         Map<String, Samples> week = timeCommands(site, script, settings);
         empty.forEach((what, before) -> {
             Samples after = requireNonNull(week.get(what));
-            boolean start = what.startsWith("Start");
             report.row(
                     what + ", with a week of one-minute runs of 15 jobs",
-                    after.spread("%.2f s") + "; with one run " + before.spread("%.2f s"),
-                    start ? "as fast (within 10%)" : "at most twice as long",
-                    after.median() <= before.median() * (start ? 1.1 : 2));
+                    after.spread("%.2f s") + "; with one run " + before.spread("%.2f s"));
         });
     }
 
@@ -122,7 +119,7 @@ final class HistoryPart implements Bench.Part {
                     .findFirst()
                     .orElseThrow();
         }
-        report.row(
+        report.check(
                 "A job prints 100 MB, with a heap of 128 MB",
                 "%s in %.1f s, with %.1f s of the node's CPU time; %d of %d heartbeats late, by %d ms at most"
                         .formatted(
@@ -132,8 +129,8 @@ final class HistoryPart implements Bench.Part {
                                 beats.late(),
                                 beats.count(),
                                 beats.latest()),
-                "none over 1 s late",
-                end.getString("outcome").equals("succeeded") && beats.count() > 0 && beats.late() == 0);
+                "succeeded, no lease lost",
+                end.getString("outcome").equals("succeeded") && beats.count() > 0 && beats.lost() == 0);
     }
 
     private static Duration cpuTime(Site site) {
@@ -150,7 +147,7 @@ final class HistoryPart implements Bench.Part {
             }
             return output;
         });
-        report.row("`logs --full` of 10 MB on another node", times.spread("%.2f s"), "< 3 s", times.median() < 3);
+        report.row("`logs --full` of 10 MB on another node", times.spread("%.2f s"));
     }
 
     /** Writes the runs with the node's own recorder, and leaves the newest events in Redis, as trimming would. */

@@ -19,8 +19,7 @@ final class IdlePart implements Bench.Part {
     /** The default TTL, so that each job polls once. */
     private static final int MEASURED_SECONDS = 60;
 
-    private static final int GOAL_REQUESTS = 600;
-    private static final int GOAL_CPU_MS = 300;
+    private static final int MAX_REQUESTS = 600;
 
     private enum Stores {
         REDIS("Redis"),
@@ -45,18 +44,14 @@ final class IdlePart implements Bench.Part {
     @Override
     public void measure(Site site, Report report) throws Exception {
         Load small = idleMinute(site, Stores.REDIS, 15, "[]");
-        report.row(
-                "An idle minute with 15 jobs and Redis",
-                small.toString(),
-                "≤ %d ms".formatted(GOAL_CPU_MS),
-                small.cpu().toMillis() <= GOAL_CPU_MS);
+        report.row("An idle minute with 15 jobs and Redis", small.toString());
         for (Stores stores : Stores.values()) {
             Load load = idleMinute(site, stores, 150, "[1m]");
-            report.row(
+            report.check(
                     "… 150 jobs with `retries`, " + stores.label,
                     load.toString(),
-                    "≤ %d to each".formatted(GOAL_REQUESTS),
-                    Math.max(load.redisRequests(), load.mysqlRequests()) <= GOAL_REQUESTS);
+                    "≤ %d to each".formatted(MAX_REQUESTS),
+                    Math.max(load.redisRequests(), load.mysqlRequests()) <= MAX_REQUESTS);
         }
         for (Stores stores : Stores.values()) {
             report.row(

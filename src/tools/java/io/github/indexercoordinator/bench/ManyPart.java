@@ -16,31 +16,35 @@ final class ManyPart implements Bench.Part {
     static final int INDEXERS = 1000;
     static final int HELD = 500;
     static final long TTL_MILLIS = 10_000;
-    private static final int HEAP_GOAL_MB = 128;
+    private static final int MAX_HEAP_MB = 128;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
         Path file = Files.writeString(site.folder().resolve("many.yaml"), settings(site, "warn"));
         JsonObject result = result(file, ManyNode.QUIET);
         double ready = result.getLong("readyMs") / 1000.0;
-        report.row("%d jobs: JVM start → ready".formatted(INDEXERS), "%.1f s".formatted(ready), "≤ 5 s", ready <= 5);
+        report.row("%d jobs: JVM start → ready".formatted(INDEXERS), "%.1f s".formatted(ready));
         report.row(
                 "… %d triggered at once: time until all are locked".formatted(HELD),
                 result.getLong("heldAfterMs") + " ms");
-        report.row(
+        report.check(
                 "… their heartbeats at ttl %d s".formatted(TTL_MILLIS / 1000),
                 "%d, of which %d more than a second late; longest delay %d ms"
                         .formatted(result.getLong("beats"), result.getLong("late"), result.getLong("latestMs")),
-                "none late",
-                result.getLong("late") == 0);
+                "no lease lost",
+                keptLeases(result));
         double heap = result.getLong("heapBytes") / 1e6;
-        report.row(
+        report.check(
                 "… heap after GC while they are held",
                 "%.0f MB".formatted(heap),
-                "< %d MB".formatted(HEAP_GOAL_MB),
-                heap < HEAP_GOAL_MB);
+                "< %d MB".formatted(MAX_HEAP_MB),
+                heap < MAX_HEAP_MB);
         report.row("… all released after a stop", result.getLong("stoppedAfterMs") + " ms");
         measureOnMysql(site, report);
+    }
+
+    static boolean keptLeases(JsonObject result) {
+        return result.getLong("beats") >= HELD && result.getLong("lost") == 0;
     }
 
     /** MySQL alone, so that no renewal in Redis can hide a late one. */
@@ -52,7 +56,7 @@ final class ManyPart implements Bench.Part {
             String settings = settings(site, "error").replaceFirst("redis: .*", stores);
             JsonObject result =
                     result(Files.writeString(site.folder().resolve("many-mysql.yaml"), settings), ManyNode.QUIET);
-            report.row(
+            report.check(
                     "%d leases in MySQL alone, through a proxy without pipelining: heartbeats".formatted(HELD),
                     "%d, of which %d more than a second late; longest delay %d ms; %d leases lost"
                             .formatted(
@@ -60,11 +64,8 @@ final class ManyPart implements Bench.Part {
                                     result.getLong("late"),
                                     result.getLong("latestMs"),
                                     result.getLong("lost")),
-                    "none late or lost",
-                    result.getLong("beats") >= HELD
-                            && result.getLong("late") == 0
-                            && result.getLong("lost") == 0
-                            && proxy.pipelined() == 0);
+                    "none lost, no pipelining",
+                    keptLeases(result) && proxy.pipelined() == 0);
         }
     }
 
@@ -92,7 +93,7 @@ final class ManyPart implements Bench.Part {
         Process node = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
-                        "-Xmx" + HEAP_GOAL_MB + "m",
+                        "-Xmx" + MAX_HEAP_MB + "m",
                         "-cp",
                         System.getProperty("java.class.path"),
                         ManyNode.class.getName(),

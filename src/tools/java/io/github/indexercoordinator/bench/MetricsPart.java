@@ -7,7 +7,6 @@ import java.nio.file.Path;
 
 /** What asking for metrics costs a node with a thousand indexers, and whether it delays a heartbeat. */
 final class MetricsPart implements Bench.Part {
-    private static final double GOAL_MS = 50;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -16,15 +15,13 @@ final class MetricsPart implements Bench.Part {
         double slowest = result.getLong("scrapeMaxUs") / 1000.0;
         report.row(
                 "%d jobs: a scrape (%d series)".formatted(ManyPart.INDEXERS, result.getLong("series")),
-                "p50 %.1f ms, max of 20: %.1f ms".formatted(result.getLong("scrapeP50Us") / 1000.0, slowest),
-                "< %.0f ms".formatted(GOAL_MS),
-                slowest < GOAL_MS);
-        report.row(
+                "p50 %.1f ms, max of 20: %.1f ms".formatted(result.getLong("scrapeP50Us") / 1000.0, slowest));
+        report.check(
                 "… heartbeats of %d runs while 8 clients scrape continuously (%d scrapes)"
                         .formatted(ManyPart.HELD, result.getLong("storm")),
                 "%d, of which %d more than a second late; longest delay %d ms"
                         .formatted(result.getLong("beats"), result.getLong("late"), result.getLong("latestMs")),
-                "none late",
-                result.getLong("late") == 0);
+                "no lease lost",
+                ManyPart.keptLeases(result));
     }
 }

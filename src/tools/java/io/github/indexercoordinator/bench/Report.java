@@ -12,6 +12,7 @@ final class Report {
     private static final Path CPUS = Path.of("/proc/cpuinfo");
 
     private final PrintStream out;
+    private boolean failed;
 
     Report(PrintStream out) {
         this.out = out;
@@ -27,7 +28,7 @@ final class Report {
                 java.availableProcessors(),
                 System.getProperty("os.name") + " " + System.getProperty("os.version"),
                 System.getProperty("java.version"));
-        out.println("| Measurement | Result | Goal | |");
+        out.println("| Measurement | Result | Required | |");
         out.println("|---|---|---|---|");
     }
 
@@ -42,13 +43,18 @@ final class Report {
                 .orElse(System.getProperty("os.arch"));
     }
 
-    /** A figure without a goal. */
+    /** A figure that depends on the machine, and therefore cannot fail. */
     void row(String what, String figure) {
         out.printf("| %s | %s | | |%n", what, figure);
     }
 
-    /** A figure that was to reach something. */
-    void row(String what, String figure, String goal, boolean met) {
-        out.printf("| %s | %s | %s | %s |%n", what, figure, goal, met ? "met" : "**missed**");
+    /** A result or count that must be right on any machine. */
+    void check(String what, String figure, String required, boolean met) {
+        failed |= !met;
+        out.printf("| %s | %s | %s | %s |%n", what, figure, required, met ? "ok" : "**FAILED**");
+    }
+
+    int exitCode() {
+        return failed ? 1 : 0;
     }
 }

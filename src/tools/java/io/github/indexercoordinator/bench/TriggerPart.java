@@ -18,7 +18,6 @@ final class TriggerPart implements Bench.Part {
     private static final int WARMING_SKIPS = 5000;
     private static final int WARMING_RUNS = 500;
     private static final int TIMES = 300;
-    private static final double GOAL = 1.5;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -40,10 +39,7 @@ final class TriggerPart implements Bench.Part {
                 nodes);
         site.stopNodes();
         report.row(
-                "publish → lock-won with Redlock, compared with one Redis, " + who,
-                "× %.2f".formatted(majority / one),
-                "≤ %.1f".formatted(GOAL),
-                majority <= GOAL * one);
+                "publish → lock-won with Redlock, compared with one Redis, " + who, "× %.2f".formatted(majority / one));
     }
 
     private static double median(Site site, int port, Report report, String what, String settings, String... nodes)
@@ -124,14 +120,9 @@ final class TriggerPart implements Bench.Part {
 
     private static void warm(Report report, String what, Times times) {
         double trip = times.trips().median();
-        double goal = 5 * trip + 1_000_000;
         Samples won = times.wins();
         String figure = "p50 %s, p95 %s; a bare round trip %s"
                 .formatted(Samples.micros(won.median()), Samples.micros(won.quantile(0.95)), Samples.micros(trip));
-        report.row(
-                "publish → lock-won, " + what + ", warmed up",
-                figure,
-                "< 5 round trips + 1 ms = " + Samples.micros(goal),
-                won.median() < goal);
+        report.row("publish → lock-won, " + what + ", warmed up", figure);
     }
 }
