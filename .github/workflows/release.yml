@@ -51,6 +51,13 @@ jobs:
         env:
           PACKAGES: target/release/amd64
           PULL_IMAGES: 1
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: ${{ failure() }}
+        with:
+          name: check-reports
+          path: |
+            target/ci
+            target/*-reports
 
   publish:
     needs: check
