@@ -88,6 +88,17 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Only plugins use these two. They are listed here so that scripts/updates checks them. -->
+      <dependency>
+        <groupId>com.palantir.javaformat</groupId>
+        <artifactId>palantir-java-format</artifactId>
+        <version>${palantir.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.uber.nullaway</groupId>
+        <artifactId>nullaway</artifactId>
+        <version>${nullaway.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -33,6 +33,8 @@
   <logger name="io.netty" level="INFO" />
   <!-- Suppresses a warning for each request beyond the HTTP pipelining limit. -->
   <logger name="io.netty.channel.AbstractChannelHandlerContext" level="ERROR" />
+  <!-- Vert.x registers one gauge twice, which would cause a warning at each start. -->
+  <logger name="io.micrometer" level="ERROR" />
 
   <root level="INFO">
     <appender-ref ref="queue" />

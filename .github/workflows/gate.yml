@@ -23,7 +23,7 @@ jobs:
           cache: maven
       - run: scripts/test
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        if: ${{ failure() }}
+        if: ${{ failure() || cancelled() }}
         with:
           name: test-reports
           path: target/*-reports
@@ -42,7 +42,7 @@ jobs:
           CHANGED_SINCE: ${{ github.event.pull_request.base.sha || github.event.before }}
           PULL_IMAGES: 1
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        if: ${{ failure() }}
+        if: ${{ failure() || cancelled() }}
         with:
           name: gate-reports
           path: |

@@ -21,7 +21,7 @@ jobs:
         env:
           PULL_IMAGES: 1
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        if: ${{ !cancelled() }}
+        if: ${{ always() }}
         with:
           name: times-and-reports
           path: |

@@ -52,7 +52,7 @@ jobs:
           PACKAGES: target/release/amd64
           PULL_IMAGES: 1
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        if: ${{ failure() }}
+        if: ${{ failure() || cancelled() }}
         with:
           name: check-reports
           path: |

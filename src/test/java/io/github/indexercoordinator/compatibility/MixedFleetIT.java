@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes and commands of this release and the last one share the lock stores. */
@@ -101,8 +102,8 @@ final class MixedFleetIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BOTH", "MYSQL"})
-    void failuresAddUpAcrossReleasesAndSurviveTheWayBack(Setup setup) throws Exception {
+    @CsvSource({"V0_5, BOTH", "V0_5, MYSQL", "V0_6, BOTH"})
+    void failuresAddUpAcrossReleasesAndSurviveTheWayBack(Release release, Setup setup) throws Exception {
         String settings = stores.yaml(setup) + """
                 lock: { minInterval: 0s }
                 jobs: { feed: { directory: ., command: [test, -e, fixed] } }
@@ -110,7 +111,7 @@ final class MixedFleetIT {
         JarNode node = new JarNode("web1", folder, settings);
         nodes.add(node);
         int failures = 0;
-        for (Path jar : List.of(Release.V0_5.jar(), Release.CURRENT_JAR, Release.V0_5.jar())) {
+        for (Path jar : List.of(release.jar(), Release.CURRENT_JAR, release.jar())) {
             node.start(jar);
             String id = "failure-" + ++failures;
             node.trigger("feed", id);

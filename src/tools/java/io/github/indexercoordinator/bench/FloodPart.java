@@ -23,7 +23,7 @@ final class FloodPart implements Bench.Part {
                 "… `/health/live`, polled ten times a second during the flood",
                 "%d of %d unanswered; the slowest after %d ms"
                         .formatted(unanswered, result.getLong("asked"), result.getLong("slowestMs")),
-                "all answered",
+                "all answered before the probe times out",
                 unanswered == 0);
         int status = result.getInteger("status");
         report.check("… `status` during the flood", "exit code " + status, "0", status == 0);
