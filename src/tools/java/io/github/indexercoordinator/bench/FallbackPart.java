@@ -33,6 +33,9 @@ final class FallbackPart implements Bench.Part {
     private static final int WARMING = 300;
     private static final int TIMES = 500;
 
+    /** One read, three to take the row and its GET_LOCK, two to record the run (see LockRound), and two to release. */
+    private static final int ROUND_TRIPS = 8;
+
     @Override
     public void measure(Site site, Report report) throws Exception {
         MariadbProcess mariadb = MariadbProcess.shared();
@@ -142,6 +145,9 @@ final class FallbackPart implements Bench.Part {
         }
         double each = (line.requests() - before) / (double) TIMES;
         report.check(
-                "… round trips to MySQL per run, from lock to release", "%.2f".formatted(each), "≤ 7", each < 7.05);
+                "… round trips to MySQL per run, from lock to release",
+                "%.2f".formatted(each),
+                "≤ " + ROUND_TRIPS,
+                each < ROUND_TRIPS + 0.05);
     }
 }
