@@ -177,9 +177,6 @@ public final class NodeVerticle extends VerticleBase {
                 stateDirectory,
                 exposure::publish);
         parts = node;
-        if (logsProblems) {
-            node.fleet.monitor().subscribe(new ProblemLog());
-        }
         stopping = null;
         warnAboutMissingStores();
         ((VertxInternal) vertx).addCloseHook(stopBeforeVertxCloses);
@@ -211,6 +208,10 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> node.stores.checkLibraries())
                 .onSuccess(checked -> {
                     registerInVertx();
+                    // Not earlier, or a failed start would also be logged as an outage.
+                    if (logsProblems) {
+                        node.fleet.monitor().subscribe(new ProblemLog());
+                    }
                     httpPort = http.map(HttpVerticle::port).orElse(0);
                     node.takeover.ifPresent(EarlyTakeover::start);
                     node.history.start(context);
