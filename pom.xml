@@ -51,6 +51,7 @@
     <!-- Keep all Prometheus artifacts at one version. -->
     <prometheus.version>1.10.0</prometheus.version>
     <quartz.version>2.5.2</quartz.version>
+    <reactor.version>3.8.5</reactor.version>
     <redisson.version>4.8.0</redisson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -285,6 +286,12 @@
       <groupId>org.quartz-scheduler</groupId>
       <artifactId>quartz</artifactId>
       <version>${quartz.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <version>${reactor.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
