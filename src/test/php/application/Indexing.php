@@ -157,6 +157,9 @@ final class Indexing
         try {
             $this->cache->around(function () use ($id, $log, $from, $head, $walker): void {
                 foreach (self::batches($walker, $log, $from, $head) as $changed) {
+                    if (Storage::setting('view-stops-early') !== '') {
+                        break;
+                    }
                     $changed = Storage::setting('discard') === '' ? $changed : [];
                     array_map(fn ($entity) => $this->index($id, (int) $entity), $changed);
                 }

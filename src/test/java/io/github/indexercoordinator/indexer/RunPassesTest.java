@@ -163,6 +163,16 @@ final class RunPassesTest {
     }
 
     @Test
+    void reportedFailureCountsEvenIfAWrapperExitsWithZero() throws Exception {
+        startRun("repeat").print("[indexer-coordinator-pass:last 0]");
+
+        fleet.command(0).exit(0);
+
+        assertThat(fleet.published("released", "outcome")).containsExactly("failed");
+        assertThat(fleet.published("released", "exitCode")).containsExactly("1");
+    }
+
+    @Test
     void passesWithoutProgressAreBounded() throws Exception {
         startRun("repeat");
         for (int pass = 0; pass < 30; pass++) {

@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.magento;
 
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.PhpRun;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.MysqlProbe;
@@ -59,5 +62,48 @@ final class ChangelogWalkIT extends PhpScriptFixture {
         assertThat(shop.trace()).containsSubsequence("original walker grid_view_cl", "index grid_view 1");
         assertThat(shop.trace().contains("original walker " + PRICE + "_cl")).isEqualTo(walker.equals("intercepted"));
         assertThat(report().getJsonArray("customWalkers")).contains(GRID);
+    }
+
+    @Test
+    void viewThatLeavesItsBatchLoopEarlyKeepsItsChanges() throws Exception {
+        shop.set("view-stops-early", "on");
+        shop.change(GRID, 7);
+        assertThat(watchRun()).contains("The view has stopped before");
+
+        shop.set("view-stops-early", "");
+        scheduledRun();
+
+        assertThat(indexed(GRID)).containsExactly(7);
+    }
+
+    @Test
+    void sliceKeepsAVersionThatARebuildHasMoved() throws Exception {
+        changeMany(PRICE, 1500);
+        sql("""
+                CREATE TRIGGER rebuild BEFORE UPDATE ON m2_mview_state FOR EACH ROW
+                SET NEW.version_id = IF(NEW.status = 'working', 1500, NEW.version_id)""");
+
+        PhpRun php = new PhpRun(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of()), shop.root(), 1);
+
+        assertThat(php.output()).contains("changes indexed");
+        assertThat(shop.database().ask("SELECT version_id FROM m2_mview_state WHERE view_id = '%s'".formatted(PRICE)))
+                .containsExactly("1500");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "m2_indexer_state SET status = 'working' WHERE indexer_id",
+                "m2_mview_state SET version_id = 1 WHERE view_id"
+            })
+    void rebuildThatStartsJustBeforeAnUpdateKeepsItOut(String rebuild) throws Exception {
+        shop.change(PRICE, 7);
+        sql("""
+                CREATE TRIGGER rebuild AFTER INSERT ON m2_flag FOR EACH ROW
+                UPDATE %s = JSON_VALUE(NEW.flag_data, '$.view')""".formatted(rebuild));
+
+        assertThat(watchRun()).contains("skipped by Magento");
+
+        assertThat(indexed(PRICE)).isEmpty();
     }
 }

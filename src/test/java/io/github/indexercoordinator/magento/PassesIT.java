@@ -139,6 +139,22 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
+    void runTakesOnWhatItsKilledPassHasCaused() throws Exception {
+        shop.change(GRID, 1);
+        shop.set("fault-" + GRID, "always-throw");
+        watchRun();
+        shop.set("fault-" + GRID, "kill");
+        sql("""
+                CREATE TRIGGER cause AFTER UPDATE ON m2_mview_state FOR EACH ROW
+                INSERT INTO m2_%s_cl (entity_id) SELECT 9 FROM DUAL WHERE NEW.view_id = '%s'""".formatted(PRICE, GRID));
+
+        PhpRun php = PhpRun.survivingDeaths(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of()), shop.root());
+
+        assertThat(php.exitCode()).isZero();
+        assertThat(indexed(PRICE)).containsExactly(9);
+    }
+
+    @Test
     void failedPurgeKeepsItsTagsAndStopsNoPass() throws Exception {
         changeFirst(PRICE, 1500);
         shop.set("fault-purge", "throw");

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.testing;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.indexer.RunPlan;
@@ -13,12 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the passes of a PHP program in the background, as a node does, but without delays or a restart after a kill. */
+/** Starts the passes of a PHP program in the background, as a node does, but without delays. */
 public final class PhpRun {
     private static final int KILLED = 137;
 
     private final StringBuilder output = new StringBuilder();
     private final FutureTask<Integer> exitCode;
+    private final boolean survivesDeaths;
     private @Nullable Process php;
     private boolean killed;
 
@@ -28,6 +31,16 @@ public final class PhpRun {
 
     /** Ends after that many passes, as a run that yields does. */
     public PhpRun(List<String> command, Path root, int maxPasses) {
+        this(command, root, maxPasses, /* survivesDeaths= */ false);
+    }
+
+    /** Continues after the death of a pass. Other runs end there, as if their node had died too. */
+    public static PhpRun survivingDeaths(List<String> command, Path root) {
+        return new PhpRun(command, root, Integer.MAX_VALUE, /* survivesDeaths= */ true);
+    }
+
+    private PhpRun(List<String> command, Path root, int maxPasses, boolean survivesDeaths) {
+        this.survivesDeaths = survivesDeaths;
         exitCode = new FutureTask<>(() -> run(command, root, maxPasses));
         new Thread(exitCode, "php-run").start();
     }
@@ -42,6 +55,11 @@ public final class PhpRun {
             });
             int code = pass.get().waitFor();
             Optional<Next> next = passes.ended(code, command).result();
+            if (survivesDeaths && code == KILLED) {
+                List<String> recovery = new ArrayList<>(command);
+                recovery.add("--after-crash");
+                next = Optional.of(new Next.Command(passes.begin(recovery), Duration.ZERO));
+            }
             if (next.isEmpty() || number == maxPasses) {
                 return code;
             }
