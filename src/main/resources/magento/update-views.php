@@ -18,7 +18,7 @@ Pass::run(static function (Shop $shop, array $given): Pass|bool {
         [$indexer, $limit] = explode('=', $argument);
         $limits[$indexer] = (int) $limit;
     }
-    $state = new RunState($given);
+    $state = RunState::import($given);
     return (new ViewsPass($shop, $state, scheduled: !in_array('--views-only', $arguments, true)))
         ->run(new BacklogLimits($shop, $limits, $state), followsCrash: in_array('--after-crash', $arguments, true));
 });

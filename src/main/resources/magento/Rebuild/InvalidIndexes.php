@@ -48,11 +48,12 @@ final class InvalidIndexes
                 continue;
             }
             try {
-                $isInvalid = $this->isInvalid($id);
+                $this->invalidateIfUnpurged($id);
+                $isInvalid = $this->shop->indexer($id)->isInvalid();
                 if ($isInvalid && $isUsed) {
                     return new Pass($results, followsProgress: true);
                 }
-                if ($isInvalid && !$this->defers($id, $sources)) {
+                if ($isInvalid && !$this->tryToDefer($id, $sources)) {
                     $isUsed = true;
                     $this->rebuild($id);
                 }
@@ -67,12 +68,11 @@ final class InvalidIndexes
     }
 
     /** Magento marks an index valid before it purges. After a crash in between, only a rebuild yields the tags. */
-    private function isInvalid(string $id): bool
+    private function invalidateIfUnpurged(string $id): void
     {
         if ($this->shop->database->flag("unpurged_$id")) {
             $this->shop->invalidate($id);
         }
-        return $this->shop->indexer($id)->isInvalid();
     }
 
     private function rebuild(string $id): void
@@ -131,7 +131,7 @@ final class InvalidIndexes
      *
      * @param array<string> $sources
      */
-    private function defers(string $id, array $sources): bool
+    private function tryToDefer(string $id, array $sources): bool
     {
         $invalid = array_filter($sources, fn (string $source): bool => $this->shop->indexer($source)->isInvalid());
         $defers = $invalid && !$this->shop->database->flag("deferred_$id");

@@ -30,20 +30,20 @@ final class ExtensionOrder
     /** @var array<string, VersionSet> by view, its first due rows before the catalog's turn */
     private array $committed = [];
 
-    public function __construct(private Shop $shop, private Views $views, private RunState $state)
+    public function __construct(private Shop $shop, private Views $views, private DueVersions $due)
     {
     }
 
     /** Call this before the catalog's turn in the first pass of a run. */
     public function fixDueVersion(ViewQueue $queue): void
     {
-        $this->state->due[$queue->id] = $queue->log->head();
+        $this->due->raise($queue->id, $queue->log->head());
     }
 
     /** Call this before the catalog's turn in each pass. Otherwise, the view waits while the catalog has changes. */
     public function readDueRows(ViewQueue $queue): void
     {
-        $due = $this->state->due[$queue->id] ?? 0;
+        $due = $this->due->of($queue->id);
         $this->committed[$queue->id] = $queue->log->firstVersions($queue->reloadVersion(), $due);
     }
 
@@ -53,7 +53,7 @@ final class ExtensionOrder
         $this->held[] = $view;
         foreach ($this->views->awaited as $id => $awaited) {
             if (in_array($view, $awaited, true)) {
-                unset($this->state->due[$id]);
+                $this->due->waive($id);
             }
         }
     }
@@ -63,30 +63,46 @@ final class ExtensionOrder
         $this->failed[] = $view;
     }
 
+    public function needsRetry(): bool
+    {
+        return $this->failed !== [];
+    }
+
     /**
-     * Returns the version up to which the view may take its rows now, or 0 if it waits.
+     * Starts the view's turn. Returns the version up to which it may take its rows, or 0 if it is made to wait.
      *
      * @param array<string, ViewQueue> $unfinished the earlier views that leave due rows to a further slice
      */
-    public function limit(ViewQueue $queue, array $unfinished): int
+    public function admit(ViewQueue $queue, array $unfinished): int
     {
         $head = $queue->log->head();
         $earlier = array_intersect_key($this->views->queues, array_flip($this->views->awaited[$queue->id]));
         $held = array_filter($earlier, $this->isHeld(...));
-        array_map($this->hold(...), array_keys($held));
-        $behind = $held ?: array_intersect_key($earlier, array_flip($this->failed)) ?: $unfinished;
-        $changed = $behind ?: array_filter($earlier, fn (ViewQueue $view): bool => $view->hasUnprocessed());
+        foreach (array_keys($held) as $view) {
+            $this->hold($view);
+        }
+        $behind = $held + array_intersect_key($earlier, array_flip($this->failed)) + $unfinished;
+        if ($behind) {
+            $this->makeWait($queue->id, array_key_first($behind));
+            return 0;
+        }
+        $changed = array_filter($earlier, fn (ViewQueue $view): bool => $view->hasUnprocessed());
         if (!$changed) {
             return $head;
         }
-        if (!$behind && isset($this->state->due[$queue->id], $this->committed[$queue->id])) {
+        if ($this->due->has($queue->id) && isset($this->committed[$queue->id])) {
             // Stops before a row that has committed late, which the catalog sees only in the next pass.
             return $queue->log->versionAfter($queue->reloadVersion(), $this->committed[$queue->id]);
         }
-        $this->waiting[] = $queue->id;
-        // The node reads this line (ViewTracker.java).
-        printf("%s: waiting for %s\n", $queue->id, array_key_first($changed));
+        $this->makeWait($queue->id, array_key_first($changed));
         return 0;
+    }
+
+    private function makeWait(string $view, string $awaited): void
+    {
+        $this->waiting[] = $view;
+        // The node reads this line (ViewTracker.java).
+        echo "$view: waiting for $awaited\n";
     }
 
     public function hasWaited(string $view): bool

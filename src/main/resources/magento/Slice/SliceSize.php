@@ -20,45 +20,77 @@ final class SliceSize
     /** A new size aims at this much work for each second of fixed cost, which is safely under a third of the pass. */
     private const WORK_PER_COST = 2.5;
 
-    /** A postponed view may fail again, or overtake its sources, so its pass takes no enlarged slice. */
-    public static function usual(RunState $state): int
+    private int $size = self::FIRST;
+    private bool $hasDoubled = false;
+    private int $lastEntities = 0;
+    private float $lastSeconds = 0.0;
+    /** @var array{float, float} the last two samples of a pass's fixed seconds, as derived from two slices */
+    private array $derivedCosts = [0.0, 0.0];
+    /** @var array{float, float} the same, as measured */
+    private array $measuredCosts = [0.0, 0.0];
+
+    public function current(): int
     {
-        return $state->only === null ? $state->size : min($state->size, self::FIRST);
+        return $this->size;
     }
 
-    /** The size of a large slice. If no small slices show Magento's own fixed cost, one of twice the size does. */
-    public static function next(RunState $state): int
+    /** A postponed view may fail again, or overtake its sources, so its pass takes no enlarged slice. */
+    public function usual(PassPlan $pass): int
     {
-        $doubles = !$state->hasDoubled && !$state->derivedCosts[0] && $state->slices >= 2 && $state->only === null
-            && $state->size < 2 * self::FIRST && $state->lastSlice[0] > self::SMALL;
-        $state->hasDoubled = $state->hasDoubled || $doubles;
-        return $doubles ? 2 * $state->size : self::usual($state);
+        if ($pass->isForPostponedViews()) {
+            return min($this->size, self::FIRST);
+        }
+        return $this->size;
+    }
+
+    /** Returns the slice's size. If no small slices show Magento's own fixed cost, one of twice the size does. */
+    public function beginLargeSlice(PassPlan $pass, int $earlierSlices): int
+    {
+        $needsSample = !$this->hasDoubled && !$this->derivedCosts[0] && $earlierSlices >= 2;
+        $canDouble = $this->size < 2 * self::FIRST && $this->lastEntities > self::SMALL;
+        if ($needsSample && $canDouble && !$pass->isForPostponedViews()) {
+            $this->hasDoubled = true;
+            return 2 * $this->size;
+        }
+        return $this->usual($pass);
     }
 
     /** Derives the fixed cost from two consecutive slices of different sizes. A small slice counts only once. */
-    public static function observe(RunState $state, int $entities, float $seconds): void
+    public function observe(int $entities, float $seconds): void
     {
-        [$before, $secondsBefore] = $state->lastSlice;
-        if ($before > 1.5 * $entities || ($before > self::SMALL && $entities > 1.5 * $before)) {
-            $cost = $seconds - $entities * max(0, ($secondsBefore - $seconds) / ($before - $entities));
-            $state->derivedCosts = [$state->derivedCosts[1], $cost];
+        $isSmaller = $this->lastEntities > 1.5 * $entities;
+        $isLarger = $this->lastEntities > self::SMALL && $entities > 1.5 * $this->lastEntities;
+        if ($isSmaller || $isLarger) {
+            $perEntity = max(0, ($this->lastSeconds - $seconds) / ($this->lastEntities - $entities));
+            $this->derivedCosts = [$this->derivedCosts[1], $seconds - $entities * $perEntity];
         }
-        $state->lastSlice = [$entities, $seconds];
+        $this->lastEntities = $entities;
+        $this->lastSeconds = $seconds;
     }
 
     /** @param float $measuredCost the part of the slice's seconds that is known to be fixed */
-    public static function adapt(RunState $state, float $seconds, float $measuredCost): void
+    public function adapt(float $seconds, float $measuredCost, int $earlierSlices): void
     {
-        $state->measuredCosts = [$state->measuredCosts[1], $measuredCost];
+        $this->measuredCosts = [$this->measuredCosts[1], $measuredCost];
+        $size = min(self::MAX, $this->growth($seconds, $measuredCost) * $this->size);
+        if ($earlierSlices > 0) {
+            $quickSize = min(self::QUICK_MAX, $this->size * self::QUICK_SECONDS / $seconds);
+            $size = max($size, $quickSize);
+        }
+        $this->size = (int) max(self::MIN, $size);
+    }
+
+    private function growth(float $seconds, float $measuredCost): float
+    {
         // One slow start or lock wait must not enlarge all later slices.
-        $lasting = min($seconds, max(min($state->measuredCosts), min($state->derivedCosts)));
+        $lastingCost = min($seconds, max(min($this->measuredCosts), min($this->derivedCosts)));
         $factorFor = fn (float $fixed): float => fdiv(self::WORK_PER_COST * $fixed, $seconds - $fixed);
-        $factor = match (true) {
-            3 * $lasting > $seconds => min(self::MAX_GROWTH, $factorFor($lasting)),
-            $seconds > self::MAX_SECONDS => min(1, max(0.5, $factorFor(max($lasting, $measuredCost)))),
-            default => 1,
-        };
-        $quick = $state->slices > 0 ? min(self::QUICK_MAX, $state->size * self::QUICK_SECONDS / $seconds) : 0;
-        $state->size = (int) max(self::MIN, $quick, min(self::MAX, $factor * $state->size));
+        if (3 * $lastingCost > $seconds) {
+            return min(self::MAX_GROWTH, $factorFor($lastingCost));
+        }
+        if ($seconds > self::MAX_SECONDS) {
+            return min(1, max(0.5, $factorFor(max($lastingCost, $measuredCost))));
+        }
+        return 1;
     }
 }

@@ -42,7 +42,7 @@ final class Slices
     /** @var array<string, int> by view, the number of entities that it has indexed in the current slice */
     private array $indexed = [];
     /** @var array<string, ViewQueue> the views that have left changes to the next slice */
-    private array $unfinished;
+    private array $unfinished = [];
     /** @var array<string, ViewQueue> those of them that wait for a source */
     private array $waiting = [];
 
@@ -55,24 +55,26 @@ final class Slices
     ) {
         $this->products = new Products($shop->database);
         $this->progress = new SliceProgress($shop, $state);
-        $this->order = new ExtensionOrder($shop, $views, $state);
+        $this->order = new ExtensionOrder($shop, $views, $state->due);
         $this->startedAt = microtime(true);
-        $others = $state->only === null ? [] : array_diff($state->unfinished, $state->only);
-        $this->unfinished = array_intersect_key($views->queues, array_flip($others));
+        if ($state->plan->isForPostponedViews()) {
+            $others = array_diff($state->unfinished, $state->plan->views);
+            $this->unfinished = array_intersect_key($views->queues, array_flip($others));
+        }
     }
 
-    /** What the view indexes now, which may be nothing. Null means all of its pending changes. */
-    public function of(ViewQueue $queue, int $version): ?Slice
+    /** Assigns the view its part of the slice, which may be empty. Null means all of its pending changes. */
+    public function assign(ViewQueue $queue, int $version): ?Slice
     {
         if ($this->views->isOfExtension($queue->id)) {
-            return $this->ofExtension($queue, $version);
+            return $this->assignToExtension($queue, $version);
         }
         $this->updateDue($queue);
         if ($this->mustWait($queue, $version)) {
             $this->unfinished[$queue->id] = $this->waiting[$queue->id] = $queue;
             return new Slice([], new VersionSet());
         }
-        $size = SliceSize::usual($this->state);
+        $size = $this->usualSize();
         if (!$this->isSliced($queue) || ($this->chosen === null && !$queue->log->exceeds($size, $version))) {
             return null;
         }
@@ -85,17 +87,17 @@ final class Slices
     }
 
     /** The ids of an extension's view need not be products, so it takes its own oldest rows. */
-    private function ofExtension(ViewQueue $queue, int $version): ?Slice
+    private function assignToExtension(ViewQueue $queue, int $version): ?Slice
     {
-        $limit = $this->order->limit($queue, $this->behindBefore($queue->id));
+        $limit = $this->order->admit($queue, $this->behindBefore($queue->id));
         if ($limit > 0) {
             $this->updateDue($queue, $limit);
         }
-        $pending = $queue->log->count($version, $limit, limit: SliceSize::usual($this->state) + 1);
+        $pending = $queue->log->count($version, $limit, limit: $this->usualSize() + 1);
         if ($pending > 0 && !$this->isWalked($queue)) {
             return null;
         }
-        if ($pending > SliceSize::usual($this->state)) {
+        if ($pending > $this->usualSize()) {
             $this->chosen ??= $this->choose();
             $pending = $this->size;
         }
@@ -121,14 +123,14 @@ final class Slices
     public function behindBefore(string $view): array
     {
         $awaited = array_intersect_key($this->unfinished, array_flip($this->views->awaited[$view] ?? []));
-        return array_filter($awaited, $this->hasDueRows(...));
+        return array_filter($awaited, $this->state->due->hasDueRows(...));
     }
 
     /** Whether another slice must follow. */
     public function continues(): bool
     {
         $isYoung = $this->shop->now() - $this->state->startedAt < self::MIN_RUN;
-        $needsSlice = fn (ViewQueue $queue): bool => $this->hasDueRows($queue)
+        $needsSlice = fn (ViewQueue $queue): bool => $this->state->due->hasDueRows($queue)
             || ($isYoung && $this->isSliced($queue) && $queue->log->exceeds(SliceSize::FIRST, $queue->reloadVersion()));
         return (bool) array_filter($this->unfinished, $needsSlice);
     }
@@ -141,13 +143,11 @@ final class Slices
     public function end(bool $continues, float $startup): bool
     {
         $this->state->unfinished = array_keys($this->unfinished);
-        [$entities, $seconds] = [max([0, ...$this->indexed]), $startup + microtime(true) - $this->startedAt];
-        if ($this->chosen !== null && $entities > 0 && $this->state->only === null) {
-            SliceSize::observe($this->state, $entities, $seconds);
-            $this->progress->advance($this->size > 0 ? $this->indexed : [], $seconds);
-            if ($this->size === $this->state->size) {
-                SliceSize::adapt($this->state, $seconds, $startup + ChangelogTable::$scanSeconds);
-            }
+        $entities = max([0, ...$this->indexed]);
+        $seconds = $startup + microtime(true) - $this->startedAt;
+        $hasIndexedSlice = $this->chosen !== null && $entities > 0;
+        if ($hasIndexedSlice && !$this->state->plan->isForPostponedViews()) {
+            $this->measure($entities, $seconds, $startup);
         }
         if ($continues || $this->state->slices > 0) {
             $this->progress->report($entities, $seconds, $continues ? $this->unfinished : []);
@@ -155,16 +155,32 @@ final class Slices
         return $continues && $entities > 0;
     }
 
+    private function measure(int $entities, float $seconds, float $startup): void
+    {
+        $this->state->size->observe($entities, $seconds);
+        if ($this->size > 0) {
+            $this->progress->advance($this->indexed, $seconds);
+        }
+        if ($this->size === $this->state->size->current()) {
+            $this->state->size->adapt($seconds, $startup + ChangelogTable::$scanSeconds, $this->state->slices);
+        }
+    }
+
+    private function usualSize(): int
+    {
+        return $this->state->size->usual($this->state->plan);
+    }
+
     /** What a source causes in a view, while it indexes changes that are due, is due as well. */
     private function updateDue(ViewQueue $queue, ?int $limit = null): void
     {
         $sources = array_intersect($this->views->before($queue->id), array_keys($this->indexed));
-        $isNew = !isset($this->state->due[$queue->id])
-            || array_intersect($sources, array_keys($this->hadDueRows, true));
+        $followsDueRows = array_intersect($sources, array_keys($this->hadDueRows, true)) !== [];
+        $isNew = $followsDueRows || !$this->state->due->has($queue->id);
         if ($isNew) {
-            $this->state->due[$queue->id] = max($this->state->due[$queue->id] ?? 0, $limit ?? $queue->log->head());
+            $this->state->due->raise($queue->id, $limit ?? $queue->log->head());
         }
-        $this->hadDueRows[$queue->id] = $isNew || $this->hasDueRows($queue);
+        $this->hadDueRows[$queue->id] = $isNew || $this->state->due->hasDueRows($queue);
     }
 
     /** Whether the view takes the products of the slice. */
@@ -179,19 +195,14 @@ final class Slices
         return !$queue->record->ignoresWalker && ChangelogWalk::serves($this->shop, $queue->id);
     }
 
-    private function hasDueRows(ViewQueue $queue): bool
-    {
-        return (bool) $queue->log->entities($queue->reloadVersion(), $this->state->due[$queue->id] ?? 0, limit: 1);
-    }
-
     /** Unless it shares the slice with its sources, a view would index its backlog from old data, and then again. */
     private function mustWait(ViewQueue $queue, int $version): bool
     {
         $sources = array_intersect_key($this->unfinished, array_flip($this->views->sourcesOf($queue->id)));
         $isBehind = fn (ViewQueue $source): bool => $this->isWalked($queue) && $this->isSliced($source)
             ? isset($this->waiting[$source->id])
-            : $this->hasDueRows($source);
-        return array_filter($sources, $isBehind) && $queue->log->exceeds($this->state->size, $version);
+            : $this->state->due->hasDueRows($source);
+        return array_filter($sources, $isBehind) && $queue->log->exceeds($this->state->size->current(), $version);
     }
 
     /**
@@ -209,22 +220,26 @@ final class Slices
             $own[$id] = $queue->log->newest(max($queue->reloadVersion(), $this->state->heads[$id]), self::MAX_NEW);
         }
         $new = max([0, ...array_map('count', [...array_values($own), ...array_values($this->earlier)])]);
-        $size = $this->size = $own && $new > 0 && $new <= SliceSize::SMALL ? 0 : SliceSize::next($this->state);
+        $isSmall = $own && $new > 0 && $new <= SliceSize::SMALL;
+        if (!$isSmall) {
+            $this->size = $this->state->size->beginLargeSlice($this->state->plan, $this->state->slices);
+        }
         $this->state->heads = [];
         foreach ($queues as $id => $queue) {
-            if ($size > 0) {
+            if (!$isSmall) {
                 $this->progress->add($id, count($own[$id] ?? []));
                 $this->state->heads[$id] = $queue->log->head();
                 $version = $queue->reloadVersion();
-                $newest = $queue->log->newest($version, intdiv($size, 2));
-                $own[$id] = [...$newest, ...$queue->log->oldest($version, $size - count($newest))];
+                $newest = $queue->log->newest($version, intdiv($this->size, 2));
+                $own[$id] = [...$newest, ...$queue->log->oldest($version, $this->size - count($newest))];
             }
             $entities = [...$own[$id] ??= [], ...$this->earlier[$id] ?? []];
             $products = [...$products, ...$this->products->of($id, $entities)];
         }
         // Indexing a product causes changes of its parents and children in the later views.
         $products = $this->products->withParents(Ids::distinct($products));
-        $children = array_slice($this->products->children($products), 0, self::CHILDREN * $this->state->size);
+        $maxChildren = self::CHILDREN * $this->state->size->current();
+        $children = array_slice($this->products->children($products), 0, $maxChildren);
         $products = Ids::distinct([...$products, ...$children]);
         foreach ($own as $id => $entities) {
             $own[$id] = Ids::distinct([...$entities, ...$this->products->entitiesIn($id, $products)]);

@@ -36,7 +36,7 @@ final class LockWaits
         Hooks::attempt('log of lock waits', fn () => $shop->objects->get(Monolog::class)->pushProcessor($processor));
     }
 
-    /** Runs one attempt at a view. */
+    /** Runs one attempt at a view. A timeout shortens the waits of later attempts. */
     public function limit(?int $postponedSince, callable $attempt): void
     {
         $this->logged = '';
@@ -49,6 +49,11 @@ final class LockWaits
         });
         try {
             $attempt();
+        } catch (Throwable $error) {
+            if ($this->isTimeout($error)) {
+                $this->state->lockTimedOut = true;
+            }
+            throw $error;
         } finally {
             $this->setTimeout(self::FULL_WAIT);
         }
@@ -56,9 +61,7 @@ final class LockWaits
 
     public function isTimeout(Throwable $error): bool
     {
-        $timedOut = $this->matches(self::TIMEOUT, $error);
-        $this->state->lockTimedOut = $this->state->lockTimedOut || $timedOut;
-        return $timedOut;
+        return $this->matches(self::TIMEOUT, $error);
     }
 
     public function isDeadlock(Throwable $error): bool

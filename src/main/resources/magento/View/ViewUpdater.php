@@ -39,7 +39,7 @@ final class ViewUpdater
         if ($from === null) {
             return;
         }
-        $slice = $this->slices->of($queue, $from);
+        $slice = $this->slices->assign($queue, $from);
         if ($slice?->entities === []) {
             return;
         }

@@ -16,6 +16,7 @@ use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\ExtensionOrder;
+use IndexerCoordinator\Cron\Slice\PassKind;
 use IndexerCoordinator\Cron\Slice\RunState;
 use IndexerCoordinator\Cron\Slice\Slices;
 use Throwable;
@@ -62,35 +63,52 @@ final class ViewsPass
     /** Returns the next pass, or whether the run has succeeded. */
     public function run(BacklogLimits $limits, bool $followsCrash): Pass|bool
     {
-        $state = $this->state;
         $startup = microtime(true) - $_SERVER['REQUEST_TIME_FLOAT'];
-        if ($this->journal->recover($this->views, $this->dependencies->interrupted(...)) || $followsCrash) {
-            // The killed pass could not report what it has made due. Its view may kill the next one too, so purge now.
-            [$state->due, $state->heads, $state->only] = [[], [], null];
-            $this->purgeBeforeNextPass(repeats: true);
-            return new Pass((array) $state, followsProgress: false);
+        $wasInterrupted = $this->journal->recover($this->views, $this->dependencies->interrupted(...));
+        if ($wasInterrupted || $followsCrash) {
+            return $this->recover();
         }
-        $isNewMinute = $state->retries === 0 && $state->only === null && $state->scheduledAt !== null
-            && $this->shop->now() - $state->scheduledAt >= self::SCHEDULE_INTERVAL;
-        if ($isNewMinute || $state->scheduledAt === null) {
+        $isNewMinute = $this->isNewMinute();
+        if ($isNewMinute || $this->state->scheduledAt === null) {
             $this->prepare();
         }
 
         $slices = $this->updateViews($limits);
-        $continues = $slices->continues();
-        // Postponed views come after all others, so that none of those waits for them.
-        $only = $state->retries > 0 ? $state->only : $this->viewsToResume($slices);
-        $repeats = $state->retries > 0 || $only !== null;
-        $isLast = !$continues && !$repeats;
+        $hasBacklog = $slices->continues();
+        $next = $this->state->plan->next($slices->order->needsRetry(), $this->viewsToResume($slices), $hasBacklog);
 
-        $isLast ? $this->journal->purge(withCategories: $this->scheduled) : $this->purgeBeforeNextPass($repeats);
-        $progressed = $slices->end($continues, $startup);
-        if ($isNewMinute || ($isLast && $this->scheduled)) {
+        if ($next === null) {
+            $this->journal->purge(withCategories: $this->scheduled);
+        } else {
+            $this->purgeBeforeNextPass(repeats: $next->revisitsProducts());
+        }
+        $progressed = $slices->end($hasBacklog, $startup);
+        $endsScheduledRun = $next === null && $this->scheduled;
+        if ($isNewMinute || $endsScheduledRun) {
             $this->step('cleanup', $this->cleanUp(...));
         }
-        [$state->only, $state->heads] = [$only, $repeats ? [] : $state->heads];
-        $delay = $this->scheduled && $state->retries > 0 ? 1 : 0;
-        return $isLast ? !$this->reportFailures() : new Pass((array) $state, $progressed, $delay);
+        if ($next === null) {
+            return !$this->reportFailures();
+        }
+        $this->state->advanceTo($next);
+        return new Pass($this->state->export(), $progressed, $next->delay($this->scheduled));
+    }
+
+    private function recover(): Pass
+    {
+        $this->state->beginRecovery();
+        $this->purgeBeforeNextPass(repeats: true);
+        $this->state->advanceTo($this->state->plan->next());
+        return new Pass($this->state->export(), followsProgress: false);
+    }
+
+    /** Whether this run has kept a scheduled run out, whose work it must then do. */
+    private function isNewMinute(): bool
+    {
+        if ($this->state->plan->kind !== PassKind::Regular || $this->state->scheduledAt === null) {
+            return false;
+        }
+        return $this->shop->now() - $this->state->scheduledAt >= self::SCHEDULE_INTERVAL;
     }
 
     /** The work that scheduled runs do before the views. */
@@ -123,29 +141,35 @@ final class ViewsPass
         // After the report, which would take our walkers for those of an extension.
         $this->step('complete batches', fn () => CompleteBatches::install($this->shop));
         Hooks::attempt('changelog walk', fn () => ChangelogWalk::install($this->shop));
-        $state = $this->state;
-        $queues = $state->only === null
-            ? array_diff_key($this->views->queues, $this->postponed())
-            : array_intersect_key($this->views->queues, array_flip(array_diff($state->only, $state->blocked)));
-        $slices = new Slices($this->shop, $this->views, $queues, $state);
+        $queues = $this->plannedViews();
+        $slices = new Slices($this->shop, $this->views, $queues, $this->state);
         $updater = new ViewUpdater($this->shop, $this->views, $this->dependencies, $slices, $this->journal, $limits);
-        $isLast = $state->retries >= ($this->scheduled ? 2 : 1);
         $this->readExtensionViews($updater, $slices->order);
-        $failed = false;
-        foreach ($queues as $id => $queue) {
-            if (!$this->attempt($updater, $slices->order, $queue, $isLast)) {
-                $slices->order->retry($id);
-                $failed = true;
-            }
+        foreach ($queues as $queue) {
+            $this->attempt($updater, $slices->order, $queue);
         }
         $slices->order->publish(array_keys($queues));
-        $state->retries = $failed ? $state->retries + 1 : 0;
         return $slices;
+    }
+
+    /** @return array<string, ViewQueue> */
+    private function plannedViews(): array
+    {
+        if ($this->state->plan->isForPostponedViews()) {
+            return array_intersect_key($this->unblocked(), array_flip($this->state->plan->views));
+        }
+        return array_diff_key($this->views->queues, $this->postponed());
+    }
+
+    /** @return array<string, ViewQueue> */
+    private function unblocked(): array
+    {
+        return array_diff_key($this->views->queues, array_flip($this->state->blocked));
     }
 
     private function readExtensionViews(ViewUpdater $updater, ExtensionOrder $order): void
     {
-        $isFirst = !$this->state->due && $this->state->only === null;
+        $isFirst = $this->state->due->isEmpty() && !$this->state->plan->isForPostponedViews();
         $read = function (ViewQueue $queue) use ($updater, $order, $isFirst): void {
             if (!$queue->log->exists()) {
                 return;
@@ -158,29 +182,27 @@ final class ViewsPass
             }
             $order->readDueRows($queue);
         };
-        $queues = array_intersect_key($this->views->queues, $this->views->awaited);
-        foreach (array_diff_key($queues, array_flip($this->state->blocked)) as $queue) {
+        foreach (array_intersect_key($this->unblocked(), $this->views->awaited) as $queue) {
             try {
                 $this->waits->limit($queue->record->postponedSince, fn () => $read($queue));
-            } catch (Throwable $error) {
+            } catch (Throwable) {
                 // The view meets the same error in its turn, but after a timeout it does not wait as long again.
                 $this->shop->database->rollBack();
-                $this->waits->isTimeout($error);
             }
         }
     }
 
-    /** @return list<string>|null the postponed views that were not tried in this minute, and their dependents */
-    private function viewsToResume(Slices $slices): ?array
+    /** @return list<string> the postponed views that were not tried in this minute, and their dependents */
+    private function viewsToResume(Slices $slices): array
     {
         $ids = [];
-        foreach (array_diff_key($this->views->queues, array_flip($this->state->blocked)) as $id => $queue) {
+        foreach ($this->unblocked() as $id => $queue) {
             $isWanted = $queue->record->postponedSince !== null || array_intersect($this->views->before($id), $ids);
             if ($isWanted && !$slices->behindBefore($id)) {
                 $ids[] = $id;
             }
         }
-        return $ids ?: null;
+        return $ids;
     }
 
     /** A cache that is down must not stop indexing. The last pass purges the same tags, or fails the run. */
@@ -224,8 +246,7 @@ final class ViewsPass
         return array_filter($this->views->queues, fn (ViewQueue $queue): bool => isset($queue->record->postponedSince));
     }
 
-    /** Returns false if the view must be tried again in the next pass. */
-    private function attempt(ViewUpdater $updater, ExtensionOrder $order, ViewQueue $queue, bool $isLast): bool
+    private function attempt(ViewUpdater $updater, ExtensionOrder $order, ViewQueue $queue): void
     {
         $record = $queue->record;
         try {
@@ -236,17 +257,25 @@ final class ViewsPass
                 $record->postponedSince = $record->lastingError = null;
             }
             $record->save();
-            return true;
         } catch (Throwable $error) {
-            $locked = $this->waits->isTimeout($error) || ($isLast && $this->waits->isDeadlock($error));
-            if (!$locked) {
-                $this->shop->report($queue->id, $error);
-            }
-            if ($locked || $isLast) {
-                $this->postpone($queue, $locked ? null : $error);
-            }
+            $this->handleFailure($order, $queue, $error);
             $record->save();
-            return $locked || $isLast;
+        }
+    }
+
+    private function handleFailure(ExtensionOrder $order, ViewQueue $queue, Throwable $error): void
+    {
+        $isFinalAttempt = $this->state->plan->isFinalAttempt($this->scheduled);
+        $keepsDeadlocking = $isFinalAttempt && $this->waits->isDeadlock($error);
+        if ($keepsDeadlocking || $this->waits->isTimeout($error)) {
+            $this->postpone($queue, null);
+            return;
+        }
+        $this->shop->report($queue->id, $error);
+        if ($isFinalAttempt) {
+            $this->postpone($queue, $error);
+        } else {
+            $order->retry($queue->id);
         }
     }
 
@@ -254,7 +283,7 @@ final class ViewsPass
     private function postpone(ViewQueue $queue, ?Throwable $error): void
     {
         $this->state->blocked[] = $queue->id;
-        unset($this->state->due[$queue->id]);
+        $this->state->due->waive($queue->id);
         $since = $queue->record->postponedSince ??= $this->shop->now();
         if ($error !== null && $this->shop->now() - $since >= self::MAX_FAILURE) {
             $queue->record->lastingError = Shop::printable(Shop::describe($error), self::MAX_ERROR_BYTES);

@@ -10,25 +10,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The size of slices in a model shop, where a slice takes a fixed time and a time per product. */
 final class SliceSizeIT {
     private static final String MODEL = """
-            namespace IndexerCoordinator\\Cron\\Slice;
-            require 'src/main/resources/magento/Slice/SliceSize.php';
-            require 'src/main/resources/magento/Slice/RunState.php';
             [, $first, $later, $hidden, $perProduct] = array_map('floatval', $argv);
-            $state = new RunState([]);
+            $sizes = new SliceSize();
             foreach (range(1, 30) as $slice) {
                 $measured = $slice === 1 ? $first : $later;
-                $size = SliceSize::next($state);
+                $size = $sizes->beginLargeSlice(new PassPlan(), $slice - 1);
                 $seconds = $measured + $hidden + $perProduct * $size;
-                SliceSize::observe($state, $size, $seconds);
-                if ($size === $state->size) {
-                    SliceSize::adapt($state, $seconds, $measured);
+                $sizes->observe($size, $seconds);
+                if ($size === $sizes->current()) {
+                    $sizes->adapt($seconds, $measured, $slice - 1);
                 }
-                $state->slices++;
                 if ($slice === 5) {
-                    SliceSize::observe($state, 1, $later + $hidden + 10); // A small slice waits for a lock.
+                    $sizes->observe(1, $later + $hidden + 10); // A small slice waits for a lock.
                 }
             }
-            echo $state->size;
+            echo $sizes->current();
             """;
 
     @ParameterizedTest(name = "{0}")
@@ -47,12 +43,7 @@ final class SliceSizeIT {
     void sizeChangesOnlyForSlowSlicesAndHighFixedCosts(
             String name, String first, String later, String hidden, String perProduct, int least, int most)
             throws Exception {
-        assumeTrue(new ProcessBuilder("sh", "-c", "command -v php").start().waitFor() == 0, "needs php");
-        Process php = new ProcessBuilder("php", "-r", MODEL, "--", first, later, hidden, perProduct)
-                .redirectErrorStream(true)
-                .start();
-
-        assertThat(new String(php.getInputStream().readAllBytes(), UTF_8))
+        assertThat(SliceCode.run(MODEL, first, later, hidden, perProduct))
                 .as(name)
                 .asInt()
                 .isBetween(least, most);

@@ -1,0 +1,42 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The choice of the next pass. */
+final class PassPlanIT {
+    /** Prints the pass that follows each result. Brackets hold its views, and "!" marks a final attempt. */
+    private static final String RUN = """
+            $plan = new PassPlan();
+            foreach (explode(' ', $argv[2]) as $result) {
+                if ($result === 'killed') {
+                    $plan = $plan->asRecovery();
+                }
+                $resumable = str_contains($result, 'postponed') ? ['price'] : [];
+                $plan = $plan->next(str_contains($result, 'failed'), $resumable, str_contains($result, 'backlog'));
+                echo $plan?->kind->name ?? 'end', $plan?->views ? '[' . implode($plan->views) . ']' : '';
+                echo $plan?->isFinalAttempt($argv[1] === 'scheduled') ? '! ' : ' ';
+            }
+            """;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            scheduled | done                         | end
+            scheduled | backlog backlog done         | Regular Regular end
+            scheduled | failed failed done           | Retry Retry! end
+            watch     | failed done                  | Retry! end
+            scheduled | failed backlog failed        | Retry Regular Retry
+            scheduled | failed+postponed+backlog     | Retry
+            scheduled | postponed+backlog backlog    | Postponed[price] Regular
+            scheduled | failed failed postponed      | Retry Retry! Postponed[price]
+            scheduled | postponed failed failed done | Postponed[price] PostponedRetry[price] PostponedRetry[price]! end
+            scheduled | postponed killed done        | Postponed[price] Regular end
+            scheduled | failed killed failed         | Retry Retry Retry!
+            """)
+    void retryPrecedesPostponedViewsWhichPrecedeTheNextSlice(String run, String results, String passes)
+            throws Exception {
+        assertThat(SliceCode.run(RUN, run, results).strip()).isEqualTo(passes);
+    }
+}
