@@ -5,13 +5,14 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron;
 
 use IndexerCoordinator\Cron\Shop\Pass;
+use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\RunState;
 use IndexerCoordinator\Cron\View\BacklogLimits;
 use IndexerCoordinator\Cron\View\ViewsPass;
 
 // One pass over the indexer views. Arguments: [--views-only] [--after-crash] [INDEXER=BACKLOG_LIMIT]...
-Pass::run(static function (Shop $shop, array $given): Pass|bool {
+Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|bool {
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];
     foreach (preg_grep('/=\d+$/', $arguments) ?: [] as $argument) {
@@ -19,6 +20,6 @@ Pass::run(static function (Shop $shop, array $given): Pass|bool {
         $limits[$indexer] = (int) $limit;
     }
     $state = RunState::import($given);
-    return (new ViewsPass($shop, $state, scheduled: !in_array('--views-only', $arguments, true)))
+    return (new ViewsPass($shop, $state, $report, scheduled: !in_array('--views-only', $arguments, true)))
         ->run(new BacklogLimits($shop, $limits, $state), followsCrash: in_array('--after-crash', $arguments, true));
 });

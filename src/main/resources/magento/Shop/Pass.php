@@ -23,22 +23,22 @@ final class Pass
     {
     }
 
-    /** @param callable(Shop, array<string, mixed>): (self|bool) $task the last pass returns the run's success */
+    /** @param callable(Shop, array<string, mixed>, PassReport): (self|bool) $task the last pass returns its success */
     public static function run(callable $task): never
     {
         Shop::run(static function (Shop $shop) use ($task): bool|int {
             // At this line, the node looks for the database session, so that it can end it if PHP is killed.
             $shop->database->ids('SELECT 1');
             echo "[indexer-coordinator-pass:connected]\n";
+            $report = new PassReport($shop->database, self::option('flag'), self::option('pass'));
             $given = self::option('state');
-            $next = $task($shop, $given ? json_decode(gzuncompress(base64_decode($given)), true) : []);
-            $report = '[indexer-coordinator-pass:' . (is_bool($next) ? 'last ' . (int) $next : $next->request()) . ']';
-            if ($flag = self::option('flag')) {
-                // The node reads this copy if a wrapper hides the output.
-                $shop->database->setFlag($flag, [self::option('pass') => $report]);
+            $next = $task($shop, $given ? json_decode(gzuncompress(base64_decode($given)), true) : [], $report);
+            if (is_bool($next)) {
+                $report->send('last ' . (int) $next);
+                return $next;
             }
-            echo "$report\n";
-            return is_bool($next) ? $next : self::UNFINISHED;
+            $report->send($next->request());
+            return self::UNFINISHED;
         });
     }
 

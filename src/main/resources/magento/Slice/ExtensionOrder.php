@@ -101,7 +101,6 @@ final class ExtensionOrder
     private function makeWait(string $view, string $awaited): void
     {
         $this->waiting[] = $view;
-        // The node reads this line (ViewTracker.java).
         echo "$view: waiting for $awaited\n";
     }
 
@@ -113,11 +112,17 @@ final class ExtensionOrder
     /** @param list<string> $views those that have had their turn in this pass */
     public function publish(array $views): void
     {
-        $stored = $this->shop->database->flag(self::FLAG)['views'] ?? [];
+        $stored = $this->published();
         $waiting = [...array_diff($stored, $views), ...$this->waiting];
         if ($waiting !== $stored) {
             $this->shop->database->setFlag(self::FLAG, array_filter(['views' => $waiting]));
         }
+    }
+
+    /** @return list<string> the views that had to wait in their last turn */
+    public function published(): array
+    {
+        return $this->shop->database->flag(self::FLAG)['views'] ?? [];
     }
 
     private function isHeld(ViewQueue $view): bool

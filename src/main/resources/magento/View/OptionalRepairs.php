@@ -77,7 +77,6 @@ final class OptionalRepairs
         foreach ($this->skipped as $key => $entry) {
             if ($entry['indexers'] = $this->notRebuilt($entry['indexers'])) {
                 $open[$key] = $entry;
-                // The node reads this line (ViewTracker.java).
                 printf(
                     "%s: error: skipped repair; %srun: indexer-coordinator reindex %s (cause: %s)\n",
                     $key,

@@ -15,6 +15,7 @@ use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Search\CategoryNames;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\Hooks;
+use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\Slices;
 use Throwable;
@@ -28,7 +29,8 @@ final class ViewUpdater
         private ViewDependencies $dependencies,
         private Slices $slices,
         private PurgeJournal $journal,
-        private BacklogLimits $limits
+        private BacklogLimits $limits,
+        private PassReport $report
     ) {
     }
 
@@ -118,9 +120,9 @@ final class ViewUpdater
         $predicted = (new PredictedTags($this->shop->database))->of($queue, $from, $slice?->entities);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
         $this->journal->begin($queue->id, $from, $slice?->entities, $predicted);
-        // The node reads this line and the one with the result (ViewTracker.java).
         echo "$queue->id: updating\n";
         try {
+            $this->report->beginUpdate($queue->id);
             // Only rows that are committed before Magento reads the changelog are certain to be indexed.
             $rows = $slice->rows ?? $queue->log->versions($from);
             $to = $this->runJob($queue, $from, $walk);
@@ -137,16 +139,18 @@ final class ViewUpdater
             throw $error;
         } finally {
             ChangelogWalk::$current = null;
+            $this->report->endUpdate();
         }
         $this->journal->end();
         if ($indexed === null) {
+            $this->report->markSkipped($queue->id);
             $pending = self::count($this->slices->progress->remaining($queue), 'change');
             echo "$queue->id: skipped by Magento (suspended or locked), $pending pending\n";
             return false;
         }
         $queue->record->ignoresWalker = !$walk->wasUsed() && ChangelogWalk::serves($this->shop, $queue->id);
         $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
-        // Printed before the rows are acknowledged, so that a kill cannot leave an update unreported.
+        $this->report->markUpdated($queue->id);
         $seconds = microtime(true) - $started;
         printf("%s: %s indexed in %.1f s\n", $queue->id, self::count(count($indexed), 'change'), $seconds);
         if ($walk->hasIndexedSlice()) {

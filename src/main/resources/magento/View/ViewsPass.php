@@ -14,6 +14,7 @@ use IndexerCoordinator\Cron\Repair\UnloggedChanges;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Pass;
+use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\ExtensionOrder;
 use IndexerCoordinator\Cron\Slice\PassKind;
@@ -46,8 +47,12 @@ final class ViewsPass
     private OptionalRepairs $repairs;
 
     /** @param bool $scheduled false for the frequent runs that magento.watch triggers */
-    public function __construct(private Shop $shop, private RunState $state, private bool $scheduled)
-    {
+    public function __construct(
+        private Shop $shop,
+        private RunState $state,
+        private PassReport $report,
+        private bool $scheduled
+    ) {
         $this->waits = new LockWaits($shop, $state);
         $this->journal = new PurgeJournal($shop);
         $this->views = new Views($shop, SelectedViews::install($shop));
@@ -86,6 +91,10 @@ final class ViewsPass
         $endsScheduledRun = $next === null && $this->scheduled;
         if ($isNewMinute || $endsScheduledRun) {
             $this->step('cleanup', $this->cleanUp(...));
+        }
+        if ($endsScheduledRun) {
+            // Slices may have indexed only a part of the changes of these views.
+            $this->report->markPurged(behind: [...array_keys($this->postponed()), ...$slices->order->published()]);
         }
         if ($next === null) {
             return !$this->reportFailures();
@@ -143,11 +152,20 @@ final class ViewsPass
         Hooks::attempt('changelog walk', fn () => ChangelogWalk::install($this->shop));
         $queues = $this->plannedViews();
         $slices = new Slices($this->shop, $this->views, $queues, $this->state);
-        $updater = new ViewUpdater($this->shop, $this->views, $this->dependencies, $slices, $this->journal, $limits);
+        $updater = new ViewUpdater(
+            $this->shop,
+            $this->views,
+            $this->dependencies,
+            $slices,
+            $this->journal,
+            $limits,
+            $this->report
+        );
         $this->readExtensionViews($updater, $slices->order);
         foreach ($queues as $queue) {
             $this->attempt($updater, $slices->order, $queue);
         }
+        $this->report->sendProgress();
         $slices->order->publish(array_keys($queues));
         return $slices;
     }

@@ -297,7 +297,7 @@ final class Run implements Lease.Listener {
     /** Called on the reader's thread. */
     private void onOutput(String line, Executor context) {
         plan.onOutput(line);
-        if (line.contains(RunPlan.CONTROL_PREFIX)) {
+        if (line.contains(RunPlan.CONTROL_PREFIX) && !line.contains(RunPlan.RUNNING)) {
             awaitsReport = line.contains(RunPlan.CONNECTED);
             if (awaitsReport) {
                 context.execute(work::recordConnections);

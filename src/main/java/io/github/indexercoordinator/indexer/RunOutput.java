@@ -48,8 +48,12 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
 
     @Override
     public void accept(String line) {
-        if (line.startsWith(RunPlan.CONTROL_PREFIX)) {
-            unmasked.accept(line);
+        int report = line.indexOf(RunPlan.CONTROL_PREFIX);
+        if (report >= 0) {
+            if (report > 0) {
+                accept(line.substring(0, report));
+            }
+            unmasked.accept(line.substring(report));
             return;
         }
         String masked = masked(line);

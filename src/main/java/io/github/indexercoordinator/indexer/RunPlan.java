@@ -11,11 +11,14 @@ import java.util.function.Supplier;
  * called, and futures may complete, on any thread. The futures never fail.
  */
 public interface RunPlan {
-    /** Starts a line that a command prints for its plan. Such a line is not part of the run's output. */
+    /** Starts a report that a command prints for its plan. The rest of that line is not part of the run's output. */
     String CONTROL_PREFIX = "[indexer-coordinator-pass:";
 
     /** A command may print this once it has a database session, which the node otherwise finds at a heartbeat. */
     String CONNECTED = CONTROL_PREFIX + "connected]";
+
+    /** Starts a report after which the command continues. Any other report shows that its statements have ended. */
+    String RUNNING = CONTROL_PREFIX + "running";
 
     /** Returns the first step. */
     Future<Next> begin();

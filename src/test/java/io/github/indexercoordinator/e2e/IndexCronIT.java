@@ -93,6 +93,11 @@ final class IndexCronIT {
         return CoordinatorProcess.start(shop.root(), ("-c " + configure("cli", more) + " " + arguments).split(" "));
     }
 
+    private void useWrapper(String redirection) throws IOException {
+        Files.writeString(shop.root().resolve("wrapper"), "php \"$@\" " + redirection);
+        cronSettings = ", command: [sh, wrapper, update-views.php]";
+    }
+
     private void awaitTrace(String line) throws Exception {
         eventually(line, () -> shop.trace().contains(line));
     }
@@ -112,8 +117,10 @@ final class IndexCronIT {
         assertThat(node.http("GET", "/api/history").body()).doesNotContain("changelog");
     }
 
-    @Test
-    void viewUpdateIsListedAndItsDependentRunsAfterTheNextScheduledRun() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", ">>var/log", "| sed 's/^/12:00:00 /'", "| sed 's/.*/{\"line\": \"&\"}/'"})
+    void viewUpdateIsListedAndItsDependentRunsAfterTheNextScheduledRun(String redirection) throws Exception {
+        useWrapper(redirection);
         Node node = start("web1", WARMER.formatted("customer_grid"));
         shop.change("grid_view", 7);
         assertThat(node.events().first("released", CRON).getJsonArray("indexes"))
@@ -438,8 +445,7 @@ final class IndexCronIT {
 
     @Test
     void wrapperThatHidesTheOutputAndExitCodeChangesNoResult() throws Exception {
-        Files.writeString(shop.root().resolve("wrapper"), "php \"$@\" 2>&1 | cat >>var/log");
-        cronSettings = ", command: [sh, wrapper, update-views.php]";
+        useWrapper("2>&1 | cat >>var/log");
         shop.set("walker", "standard");
         shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1001_to_2500".formatted(PRICE));
         Node node = start("web1");

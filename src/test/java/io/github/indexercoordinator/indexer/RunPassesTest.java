@@ -268,6 +268,7 @@ final class RunPassesTest {
         Command pass = startRun("repeat");
         pass.connect(3306);
         pass.print("an extension's text" + RunPlan.CONNECTED);
+        pass.print(RunPlan.RUNNING + " e30=]");
         pass.exit(exitCode);
     }
 }

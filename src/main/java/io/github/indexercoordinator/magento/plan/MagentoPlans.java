@@ -57,7 +57,7 @@ public record MagentoPlans(
     private RunPlan commands(RunStart run, IndexerSettings settings, ShopJobs current, IndexerStates states) {
         IndexSources sources = IndexSources.of(current.configuration());
         if (settings.updatesViews()) {
-            RunPlan plan = new ViewsPlan(
+            ViewsPlan plan = new ViewsPlan(
                     run, settings.command(), current.indexers(), current.backlogLimits(), states, reported);
             Map<String, String> views = new HashMap<>(current.views());
             sources.indexes().forEach(index -> views.putIfAbsent(index, index));

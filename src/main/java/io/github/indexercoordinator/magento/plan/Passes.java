@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the PHP processes of one run. Each reports whether it is the last, or which state the next one needs, in a
- * line that {@code Pass.php} prints. The node does not interpret that state. Thread-safe.
+ * Follows the PHP processes of one run. Each reports its results, and whether it is the last or which state the next
+ * one needs, in lines that {@code PassReport.php} prints. The node does not interpret that state. Thread-safe.
  */
 public final class Passes {
     /** Recovery, retries and postponed views need about ten in a row at most. */
@@ -25,7 +25,9 @@ public final class Passes {
     private static final int FATAL_ERROR = 255;
     /** May follow output of an extension that has not ended its line. */
     private static final Pattern REPORT = Pattern.compile(Pattern.quote(RunPlan.CONTROL_PREFIX)
-            + "(?:connected|last ([01])|next ([01]) (\\d) ([A-Za-z0-9+/=]+))]\\s*$");
+            + "(?<status>connected|running|last (?<succeeded>[01])"
+            + "|next (?<progress>[01]) (?<delay>\\d) (?<state>[A-Za-z0-9+/=]+))"
+            + "(?: (?<results>[A-Za-z0-9+/=]+))?]\\s*$");
 
     private record Request(boolean followsProgress, Duration delay) {}
 
@@ -40,7 +42,16 @@ public final class Passes {
     /** Without PHP's output and Magento's flag table, the exit code is the only report. */
     private boolean canReceiveReports;
 
+    private boolean seesOutput;
     private int withoutProgress;
+
+    private PassResults earlier = PassResults.NONE;
+    private PassResults current = PassResults.NONE;
+    private boolean endedNormally;
+    /** Whether the current pass may have sent a report that has not arrived, as when a wrapper buffers the output. */
+    private boolean mayLackReport;
+
+    private boolean lacksEarlierReport;
 
     public Passes(String job, IndexerStates shop) {
         this.shop = shop;
@@ -49,6 +60,11 @@ public final class Passes {
 
     /** Begins a pass, and returns its command with the latest state. */
     public synchronized List<String> begin(List<String> command) {
+        earlier = results();
+        lacksEarlierReport = lacksReports();
+        current = PassResults.NONE;
+        mayLackReport = true;
+        endedNormally = false;
         request = null;
         last = false;
         id = UUID.randomUUID().toString();
@@ -61,37 +77,78 @@ public final class Passes {
     /** Receives a line of the current pass. */
     public synchronized void onOutput(String line) {
         Matcher report = REPORT.matcher(line);
-        if (!report.find()) {
-            return;
+        if (report.find()) {
+            seesOutput = true;
+            canReceiveReports = true;
+            accept(report);
         }
-        canReceiveReports = true;
-        last = report.group(1) != null;
-        succeeded = "1".equals(report.group(1));
+    }
+
+    private void accept(Matcher report) {
+        if (report.group("results") != null) {
+            Optional<PassResults> results = PassResults.decode(report.group("results"));
+            if (results.isEmpty()) {
+                return;
+            }
+            current = results.get();
+        }
+        last = report.group("succeeded") != null;
+        succeeded = "1".equals(report.group("succeeded"));
         request = null;
-        if (report.group(4) != null) {
-            request = new Request(report.group(2).equals("1"), Duration.ofSeconds(Long.parseLong(report.group(3))));
-            state = List.of("--state=" + report.group(4));
+        if (report.group("state") != null) {
+            Duration delay = Duration.ofSeconds(Long.parseLong(report.group("delay")));
+            request = new Request(report.group("progress").equals("1"), delay);
+            state = List.of("--state=" + report.group("state"));
         }
+        mayLackReport = !hasReportedEnd();
+    }
+
+    private boolean hasReportedEnd() {
+        return last || request != null;
+    }
+
+    /** The results of all passes so far. */
+    synchronized PassResults results() {
+        return earlier.followedBy(endedNormally ? current : current.cutShort());
+    }
+
+    /** Whether a pass may have updated views that {@link #results} does not name. */
+    synchronized boolean lacksReports() {
+        return lacksEarlierReport || mayLackReport;
+    }
+
+    synchronized boolean seesOutput() {
+        return seesOutput;
+    }
+
+    synchronized boolean canReceiveReports() {
+        return canReceiveReports;
     }
 
     /** The next pass or the run's failure. Empty if the pass was the last or has died, so that its exit code counts. */
     public synchronized Future<Optional<Next>> ended(int exitCode, List<String> command) {
         // A wrapper may hide the output, and replace the exit code.
-        if (exitCode == FATAL_ERROR || RunResult.of(exitCode).signal().isPresent()) {
-            return Future.succeededFuture(Optional.empty());
+        Future<?> reported = Future.succeededFuture();
+        if (mayLackReport) {
+            reported = shop.passReport(flag, id).andThen(stored -> stored.result().ifPresent(this::onStoredReport));
         }
-        Future<?> reported = last || request != null
-                ? Future.succeededFuture()
-                : shop.passReport(flag, id).andThen(stored -> stored.result().ifPresent(this::onStoredReport));
         return reported.map(done -> next(exitCode, command));
     }
 
     private synchronized void onStoredReport(String line) {
         canReceiveReports = true;
-        onOutput(line);
+        Matcher report = REPORT.matcher(line);
+        if (report.find()) {
+            accept(report);
+        }
+        mayLackReport = false;
     }
 
     private synchronized Optional<Next> next(int exitCode, List<String> command) {
+        if (exitCode == FATAL_ERROR || RunResult.of(exitCode).signal().isPresent()) {
+            return Optional.empty();
+        }
+        endedNormally = hasReportedEnd();
         if (last) {
             return succeeded || exitCode != 0 ? Optional.empty() : Optional.of(new Next.Done(RunResult.of(1)));
         }

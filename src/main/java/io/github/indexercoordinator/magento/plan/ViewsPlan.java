@@ -59,6 +59,10 @@ final class ViewsPlan implements RunPlan {
         viewsOnly = run.run().info().origin() == TriggerOrigin.CHANGELOG;
     }
 
+    Passes passes() {
+        return passes;
+    }
+
     @Override
     public Future<Next> begin() {
         return next(new StaleMarkRule(run.repeats(), run.before().info()), command());

@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.indexer.RunPlan;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Installation;
@@ -20,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code after: ["index:NAME"]} on nodes with the real plans, scripted commands and no shop database. */
 final class AfterIndexTest {
     private static final String CRON = "index_cron";
-    private static final String PRICE_UPDATED = "price_view: 3 changes indexed in 0.1 s";
+    private static final String PRICE_UPDATED = "'views': {'price_view': true}";
+    private static final String GRID_UPDATED = "'views': {'grid': true}";
+    private static final String PURGED = "'purged': true";
     private static final String SHOP = """
             magento: { root: ., indexCron: true }
             indexers:
@@ -83,7 +88,7 @@ final class AfterIndexTest {
     void failedRebuildAndOtherIndexesTriggerNothing() throws Exception {
         fleet.start(JOBS, "web1");
         finish(begin("web1", "price", "test"), 1);
-        finish(scheduled("web1"), 0, "grid: 1 change indexed in 0.1 s");
+        report(scheduled("web1"), 0, PURGED, GRID_UPDATED);
 
         assertThat(warmRuns()).isZero();
     }
@@ -91,25 +96,25 @@ final class AfterIndexTest {
     @Test
     void updatesRunTheJobOnceAfterTheNextScheduledRun() throws Exception {
         fleet.start(JOBS, "web1", "web2");
-        finish(watch("web1"), 0, PRICE_UPDATED);
-        finish(watch("web2"), 0, PRICE_UPDATED, "search: 1 change indexed in 0.1 s");
+        report(watch("web1"), 0, PRICE_UPDATED);
+        report(watch("web2"), 0, "'views': {'price_view': true, 'search': true}");
         assertThat(fleet.published("released", "indexes")).containsExactly("[\"price\"]", "[\"price\",\"search\"]");
         assertThat(warmRuns()).isZero();
 
         Command purge = scheduled("web1");
         assertThat(warmRuns()).isZero();
-        finish(purge, 0);
+        report(purge, 0, PURGED);
         assertThat(warmRuns()).isOne();
 
         finish(last(), 0);
-        finish(scheduled("web2"), 0);
+        report(scheduled("web2"), 0, PURGED);
         assertThat(warmRuns()).isOne();
     }
 
     @Test
     void updateInTheScheduledRunItselfCounts() throws Exception {
         fleet.start(JOBS, "web1");
-        finish(scheduled("web1"), 0, PRICE_UPDATED);
+        report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
 
         assertThat(warmRuns()).isOne();
     }
@@ -117,9 +122,9 @@ final class AfterIndexTest {
     @Test
     void pendingUpdateSurvivesLaterRunsAndItsNode() throws Exception {
         fleet.start(JOBS, "web1");
-        finish(watch("web1"), 0, PRICE_UPDATED);
-        finish(watch("web1"), 0);
-        finish(watch("web1"), 0, "grid: 1 change indexed in 0.1 s");
+        report(watch("web1"), 0, PRICE_UPDATED);
+        report(watch("web1"), 0);
+        report(watch("web1"), 0, GRID_UPDATED);
         finish(scheduled("web1"), 255, "the purge has failed");
         finish(scheduled("web1"), 1, "Autoload error");
         finish(scheduled("web1"), 0, "Cron is disabled.");
@@ -127,7 +132,7 @@ final class AfterIndexTest {
 
         fleet.kill("web1");
         fleet.start(JOBS, "web2");
-        finish(scheduled("web2"), 0);
+        report(scheduled("web2"), 0, PURGED);
         assertThat(warmRuns()).isOne();
     }
 
@@ -135,9 +140,9 @@ final class AfterIndexTest {
     void dueJobSurvivesLaterUpdatesWhileItsNodeIsDown() throws Exception {
         String jobs = SHOP + "  warm: { after: [\"index:price\"], nodes: [cache] }";
         fleet.start(jobs, "web1");
-        finish(scheduled("web1"), 0, PRICE_UPDATED);
-        finish(scheduled("web1"), 0);
-        finish(watch("web1"), 0, PRICE_UPDATED);
+        report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
+        report(scheduled("web1"), 0, PURGED);
+        report(watch("web1"), 0, PRICE_UPDATED);
         fleet.start(jobs, "cache");
 
         assertThat(warmRuns()).isOne();
@@ -147,7 +152,7 @@ final class AfterIndexTest {
     void rebuildThatBeganBeforeAFollowedUpdateIsFollowedToo() throws Exception {
         fleet.start(JOBS, "web1");
         Command rebuild = begin("web1", "price", "test");
-        finish(scheduled("web1"), 0, PRICE_UPDATED);
+        report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
         finish(last(), 0);
         finish(rebuild, 0);
 
@@ -157,7 +162,7 @@ final class AfterIndexTest {
     @Test
     void overdueViewDoesNotHoldBackTheOtherIndexes() throws Exception {
         fleet.start(JOBS, "web1");
-        finish(scheduled("web1"), 1, PRICE_UPDATED, "grid: error: not updated for 2 min: injected");
+        report(scheduled("web1"), 1, PURGED, PRICE_UPDATED, "'behind': ['grid']");
 
         assertThat(warmRuns()).isOne();
     }
@@ -166,13 +171,7 @@ final class AfterIndexTest {
     void timedOutRunReportsItsUpdatesAndLeavesThemPending() throws Exception {
         fleet.start(JOBS, "web1");
         Command slow = scheduled("web1");
-        List.of(
-                        "price_view: updating",
-                        PRICE_UPDATED,
-                        "rule: updating",
-                        "rule: skipped by Magento (suspended or locked), 1 change pending",
-                        "grid: updating")
-                .forEach(slow::print);
+        slow.print(line("running", "'view': 'grid', 'views': {'price_view': true, 'grid': false}"));
         fleet.advanceSeconds(20);
         slow.ended(143);
         fleet.advanceSeconds(5);
@@ -180,20 +179,20 @@ final class AfterIndexTest {
         assertThat(fleet.published("released", "outcome")).containsExactly("timed-out");
         assertThat(fleet.published("released", "indexes")).containsExactly("[\"grid\",\"price\"]");
         assertThat(warmRuns()).isZero();
-        finish(scheduled("web1"), 0);
+        report(scheduled("web1"), 0, PURGED);
         assertThat(warmRuns()).isOne();
     }
 
     @Test
     void updateOfANodeThatDiedDuringTheRunIsFollowed() throws Exception {
         fleet.start(JOBS, "web1", "web2");
-        watch("web1").print(PRICE_UPDATED);
+        watch("web1").print(line("running", PRICE_UPDATED));
         fleet.kill("web1");
         while (fleet.runs().size() == 1) {
             fleet.advanceSeconds(1);
         }
-        finish(last(), 0);
-        finish(scheduled("web2"), 0);
+        report(last(), 0);
+        report(scheduled("web2"), 0, PURGED);
 
         assertThat(fleet.published("lock-won", "reason")).contains("takeover");
         assertThat(warmRuns()).isOne();
@@ -203,9 +202,9 @@ final class AfterIndexTest {
     void newDependencyIgnoresOldChanges() throws Exception {
         fleet.start(SHOP, "web1");
         finish(begin("web1", "price", "test"), 0);
-        finish(watch("web1"), 0, PRICE_UPDATED);
+        report(watch("web1"), 0, PRICE_UPDATED);
         fleet.start(JOBS, "web1");
-        finish(scheduled("web1"), 0);
+        report(scheduled("web1"), 0, PURGED);
 
         assertThat(warmRuns()).isZero();
     }
@@ -221,48 +220,67 @@ final class AfterIndexTest {
     @Test
     void viewThatIsPostponedInABacklogIsFollowedOnceItHasCaughtUp() throws Exception {
         fleet.start(JOBS, "web1");
-        String postponed = "price_view: postponed to the next scheduled run, because it has failed";
+        String postponed = "'behind': ['price_view']";
 
-        finish(begin("web1", CRON, "schedule"), 0, PRICE_UPDATED, postponed);
-        finish(begin("web1", CRON, "schedule"), 0, postponed);
+        report(scheduled("web1"), 0, PURGED, PRICE_UPDATED, postponed);
+        report(scheduled("web1"), 0, PURGED, postponed);
         assertThat(warmRuns()).isZero();
 
-        finish(begin("web1", CRON, "schedule"), 0, PRICE_UPDATED);
+        report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
         assertThat(warmRuns()).isOne();
     }
 
     @Test
-    void viewThatWaitsForTheCatalogIsFollowedOnceItHasCaughtUp() throws Exception {
+    void logLinesAreNoResults() throws Exception {
         fleet.start(JOBS, "web1");
-        String waiting = "price_view: waiting for inventory";
+        Command pass = scheduled("web1");
+        pass.print("price_view: 3 changes indexed in 0.1 s");
+        report(pass, 0, PURGED);
 
-        finish(begin("web1", CRON, "schedule"), 0, PRICE_UPDATED, waiting);
+        assertThat(warmRuns()).isZero();
+    }
+
+    @Test
+    void passThatDiesAfterItsReportHasChangedItsViewsButNotPurged() throws Exception {
+        fleet.start(JOBS, "web1");
+        finish(scheduled("web1"), 255, line("last 1", PRICE_UPDATED, PURGED));
         assertThat(warmRuns()).isZero();
 
-        finish(begin("web1", CRON, "schedule"), 0, waiting, PRICE_UPDATED);
+        report(scheduled("web1"), 0, PURGED);
         assertThat(warmRuns()).isOne();
     }
 
     @Test
-    void skippedRepairDoesNotHoldBackTheDependent() throws Exception {
+    void passThatDiesUnseenMayHaveChangedEveryIndex() throws Exception {
         fleet.start(JOBS, "web1");
+        finish(scheduled("web1"), 255);
+        assertThat(fleet.published("released", "indexes")).singleElement().asString().contains("price", "grid");
+        assertThat(warmRuns()).isZero();
 
-        finish(
-                begin("web1", CRON, "schedule"),
-                1,
-                PRICE_UPDATED,
-                "saved stock of inventory: error: skipped repair; run");
-
+        report(scheduled("web1"), 0, PURGED);
         assertThat(warmRuns()).isOne();
     }
 
     @Test
-    void failedReportDoesNotHoldBackTheDependent() throws Exception {
+    void withoutAnyReportTheJobFollowsEachScheduledRun() throws Exception {
         fleet.start(JOBS, "web1");
+        Command hiddenWatchRun = watch("web1");
+        finish(hiddenWatchRun, 0);
+        assertThat(warmRuns()).isZero();
 
-        finish(begin("web1", CRON, "schedule"), 1, PRICE_UPDATED, "shop report: error: failed earlier in this run: x");
-
+        Command hiddenScheduledRun = scheduled("web1");
+        finish(hiddenScheduledRun, 0);
         assertThat(warmRuns()).isOne();
+    }
+
+    /** Ends the last pass of a run. */
+    private void report(Command pass, int exitCode, String... results) {
+        finish(pass, exitCode, line(exitCode == 0 ? "last 1" : "last 0", results));
+    }
+
+    private static String line(String status, String... results) {
+        String json = "{" + String.join(",", results).replace('\'', '"') + "}";
+        return RunPlan.CONTROL_PREFIX + status + " " + Base64.getEncoder().encodeToString(json.getBytes(UTF_8)) + "]";
     }
 
     private Command begin(String node, String job, String source) {

@@ -1,0 +1,62 @@
+package io.github.indexercoordinator.magento.plan;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What one or more passes have done, as {@code PassReport.php} reports it.
+ *
+ * @param view the view whose update was in progress
+ * @param changed the views that may have written their index
+ * @param updated those of them whose followers must run after a purge
+ * @param purged whether all cache tags are purged, including those of earlier runs
+ * @param behind the views that are postponed or wait for others
+ */
+record PassResults(
+        Optional<String> view, Set<String> changed, Set<String> updated, boolean purged, Set<String> behind) {
+    static final PassResults NONE = of(JsonObject.of());
+
+    /** Empty if the text is damaged. */
+    static Optional<PassResults> decode(String base64) {
+        try {
+            return Optional.of(of(Buffer.buffer(Base64.getDecoder().decode(base64)).toJsonObject()));
+        } catch (IllegalArgumentException | DecodeException | ClassCastException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    private static PassResults of(JsonObject json) {
+        JsonObject views = json.getJsonObject("views", JsonObject.of());
+        return new PassResults(
+                Optional.ofNullable(json.getString("view")),
+                views.fieldNames(),
+                views.fieldNames().stream().filter(views::getBoolean).collect(Collectors.toSet()),
+                json.getBoolean("purged", false),
+                strings(json, "behind"));
+    }
+
+    /** A pass that has not ended normally may have completed any update that it began, but no purge. */
+    PassResults cutShort() {
+        return new PassResults(view, changed, changed, /* purged= */ false, behind);
+    }
+
+    PassResults followedBy(PassResults later) {
+        return new PassResults(
+                later.view, union(changed, later.changed), union(updated, later.updated), later.purged, later.behind);
+    }
+
+    private static Set<String> strings(JsonObject json, String field) {
+        return json.getJsonArray(field, JsonArray.of()).stream().map(String::valueOf).collect(Collectors.toSet());
+    }
+
+    private static Set<String> union(Set<String> first, Set<String> second) {
+        return Stream.concat(first.stream(), second.stream()).collect(Collectors.toSet());
+    }
+}
