@@ -84,6 +84,8 @@ final class Application
             'ReindexRuleGroupWebsite' => $this->indexing->ruleGroups,
             'Index' => $this->indexing->searchIndex,
             'Elasticsearch' => $this->search,
+            'Config' => new Stub(prepareClientOptions: []),
+            'ConnectionManager' => new Stub(getConnection: self::searchClient()),
             'IndexNameResolver' => new Stub(getIndexNameForAlias: fn ($store, $type) => "{$type}_$store"),
             'Full' => new Stub(rebuildStoreIndex: fn ($store, $ids) => yield from array_fill_keys($ids, 'red blue')),
             'ScopeConfigInterface' => new Stub(getValue: Storage::setting(...)),

@@ -53,7 +53,11 @@ final class Cache
         if (--$this->depth === 0 && $this->tags) {
             $this->storage->fault('purge');
             Storage::trace('PURGE');
-            array_map(fn ($tag) => Storage::trace("purge $tag"), Extensions::unsentTags($this->tags));
+            $tags = Extensions::unsentTags($this->tags);
+            array_map(fn ($tag) => Storage::trace("purge $tag"), $tags);
+            if (Pages::areActive()) {
+                (new Pages($this->storage))->visit($tags);
+            }
             $this->tags = [];
         }
     }

@@ -225,6 +225,13 @@ final class Indexing
         if ($view === self::SEARCH) {
             $this->search->write($entity);
         }
+        if ($view === 'catalog_product_price' && Pages::areActive()) {
+            (new Pages($this->storage))->indexPrice($entity);
+        }
+        if ($view === self::SEARCH && Pages::areActive()) {
+            $this->cache->register((new Pages($this->storage))->writeDocument($entity));
+            return;
+        }
         if ($view === self::SEARCH && Storage::setting('search-has-no-tags') !== '') {
             return;
         }

@@ -119,7 +119,7 @@ final class Storage
         if (!str_starts_with($fault, 'always')) {
             unlink("var/fault-$point");
         }
-        if ($fault === 'slow') {
+        if ($fault === 'slow' || $fault === 'always-slow') {
             file_put_contents('var/time', (int) self::setting('time') + 30);
             return;
         }
@@ -133,10 +133,21 @@ final class Storage
             $this->query('START TRANSACTION');
         }
         match ($fault) {
-            'kill' => posix_kill(getmypid(), SIGKILL),
-            'exit' => exit(0),
+            'kill', 'always-kill' => posix_kill(getmypid(), SIGKILL),
+            'exit', 'always-exit' => exit(0),
+            'memory', 'always-memory' => self::exhaustMemory(),
+            'always-unreachable' => throw new RuntimeException('No alive nodes found in your cluster'),
             'deadlock', 'always-deadlock' => throw new RuntimeException('1213 Deadlock found when trying to get lock'),
             default => throw new RuntimeException("injected at $point"),
         };
+    }
+
+    private static function exhaustMemory(): never
+    {
+        ini_set('memory_limit', '16M');
+        $chain = [];
+        while (true) {
+            $chain = [$chain, str_repeat('x', 1000)];
+        }
     }
 }

@@ -30,8 +30,8 @@ spl_autoload_register(static function (string $class): void {
     class_alias(match ($name) {
         'ChangeLogBatchWalker' => Walker::class,
         'Bootstrap', 'ErrorHandler' => Application::class,
-        'CollectionInterface', 'ConfigInterface', 'ChangelogBatchWalkerInterface', 'StateInterface'
-            => AnyInterface::class,
+        'CollectionInterface', 'ConfigInterface', 'ChangelogBatchWalkerInterface', 'StateInterface',
+        'ClientOptionsInterface' => AnyInterface::class,
         default => Stub::class,
     }, $class);
 });

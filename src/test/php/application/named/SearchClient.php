@@ -6,6 +6,7 @@ namespace Magento\OpenSearch\Model;
 
 use IndexerCoordinator\Fake\Storage;
 use IndexerCoordinator\Fake\Stub;
+use RuntimeException;
 
 /** Stands in for a search client that discards the result of a write. The setting "search" rejects product 1. */
 class SearchClient
@@ -13,6 +14,19 @@ class SearchClient
     public function ping(): bool
     {
         return Storage::setting('search') !== 'down';
+    }
+
+    /** The setting "search-status" is the HTTP status of a failing query. */
+    public function query(array $query): array
+    {
+        Storage::trace('search query');
+        if (!$this->ping()) {
+            throw new RuntimeException('No alive nodes found in your cluster');
+        }
+        if (Storage::setting('search-status') !== '') {
+            throw new RuntimeException('injected', (int) Storage::setting('search-status'));
+        }
+        return ['hits' => []];
     }
 
     public function bulkQuery(array $query)

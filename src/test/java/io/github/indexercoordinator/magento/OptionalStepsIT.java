@@ -25,7 +25,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
     void addStorefront() throws Exception {
         prepareForSlices();
         sql("""
-                CREATE TABLE m2_catalog_category_entity SELECT 7 AS entity_id, '1/2/7' AS path;
+                INSERT INTO m2_catalog_category_entity VALUES (7, '1/2/7');
                 CREATE TABLE m2_catalogrule_rule_cl LIKE m2_catalog_product_price_cl;
                 UPDATE m2_mview_state SET mode = 'enabled' WHERE view_id = 'catalogrule_rule'""");
     }

@@ -148,9 +148,8 @@ final class PassesIT extends PhpScriptFixture {
                 CREATE TRIGGER cause AFTER UPDATE ON m2_mview_state FOR EACH ROW
                 INSERT INTO m2_%s_cl (entity_id) SELECT 9 FROM DUAL WHERE NEW.view_id = '%s'""".formatted(PRICE, GRID));
 
-        PhpRun php = PhpRun.survivingDeaths(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of()), shop.root());
+        survivingRun(0);
 
-        assertThat(php.exitCode()).isZero();
         assertThat(indexed(PRICE)).containsExactly(9);
     }
 

@@ -69,6 +69,28 @@ abstract class PhpScriptFixture {
         return run(0, PhpScript.UPDATE_VIEWS, "--views-only");
     }
 
+    /** Unlike the other runs, this one continues after a pass has died. */
+    @CanIgnoreReturnValue
+    String survivingRun(int exitCode, String... arguments) throws Exception {
+        PhpRun php = PhpRun.survivingDeaths(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of(arguments)), shop.root());
+        started.add(php);
+        return finish(exitCode, php);
+    }
+
+    /** Sets the clock to this many seconds after that of {@link #prepareForSlices}, and clears the trace. */
+    void continueAt(int seconds) throws IOException {
+        shop.set("time", Integer.toString(1_900_000_000 + seconds));
+        shop.set("trace", "");
+    }
+
+    /** The tags that were purged so far, in that order. */
+    List<String> purged() throws IOException {
+        return shop.trace().stream()
+                .filter(line -> line.startsWith("purge "))
+                .map(line -> line.substring("purge ".length()))
+                .toList();
+    }
+
     /** Starts a script, and returns once it has reached the fault point. {@link #release} lets it continue. */
     PhpRun holdAt(String point, PhpScript script, String... arguments) throws Exception {
         shop.set("release", "");

@@ -347,7 +347,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     void categoryEditRepeatsOnlyTheProductsThatItHasMoved(boolean killed) throws Exception {
         String tree = "catalog_category_product";
         sql("""
-                CREATE TABLE m2_catalog_category_entity SELECT 4 AS entity_id, '1/2/4' AS path;
+                INSERT INTO m2_catalog_category_entity VALUES (4, '1/2/4');
                 INSERT INTO m2_catalog_category_product VALUES (4, 7), (4, 8);
                 CREATE TABLE m2_catalog_category_product_index_store1
                   SELECT *, 0 AS position, 1 AS is_parent FROM m2_catalog_category_product;
@@ -484,7 +484,6 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @CsvSource({"category_ids, true", "color, false"})
     void productsBelowAMovedCategoryReachSearchAndCategoryRules(String condition, boolean affected) throws Exception {
         sql("""
-                CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
                 INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
                 INSERT INTO m2_catalog_category_product VALUES (5, 7);
                 CREATE TABLE m2_catalogrule SELECT 1 AS rule_id, 1 AS is_active, '%s' AS conditions_serialized

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.testing;
 
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -48,6 +50,36 @@ public record PhpShop(StandInShop database, Path root) {
     public void addStorefront() throws Exception {
         database.tell(Files.readString(APPLICATION.resolve("storefront.sql")));
         set("storefront", "on");
+    }
+
+    /** Adds a page cache to the storefront, and warms it. Product N costs 10 N, and category 3 lists the cheapest. */
+    public void addPages() throws Exception {
+        database.tell("""
+                INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4');
+                UPDATE m2_catalog_product_entity SET price = 10 * entity_id WHERE entity_id <= 9;
+                DELETE FROM m2_catalog_product_price_cl;
+                CREATE TABLE m2_shown (product_id INT, indexed_price INT, document_price INT);
+                INSERT INTO m2_shown SELECT entity_id, price, price FROM m2_catalog_product_entity WHERE entity_id <= 9
+                """);
+        set("pages", "on");
+        var unused = cachedPages();
+    }
+
+    /** What visitors see on the pages {@code category}, {@code search} and {@code product}, as ID:PRICE. */
+    public Map<String, Object> cachedPages() throws IOException {
+        return visit("cached");
+    }
+
+    public Map<String, Object> uncachedPages() throws IOException {
+        return visit("uncached");
+    }
+
+    private Map<String, Object> visit(String mode) throws IOException {
+        Process php = new ProcessBuilder("php", APPLICATION.resolve("visit.php").toString(), mode)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .start();
+        return Buffer.buffer(php.getInputStream().readAllBytes()).toJsonObject().getMap();
     }
 
     /** Adds the indexer {@code feed} after all others. It has the view {@code feed_view}, and no dependency. */
