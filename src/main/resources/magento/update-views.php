@@ -11,7 +11,8 @@ use IndexerCoordinator\Cron\Slice\RunState;
 use IndexerCoordinator\Cron\View\BacklogLimits;
 use IndexerCoordinator\Cron\View\ViewsPass;
 
-// One pass over the indexer views. Arguments: [--views-only] [--after-crash] [INDEXER=BACKLOG_LIMIT]...
+// One pass over the indexer views.
+// Arguments: [--views-only] [--after-crash] [--died=BASE64] [INDEXER=BACKLOG_LIMIT]...
 Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|bool {
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];
@@ -20,6 +21,10 @@ Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|b
         $limits[$indexer] = (int) $limit;
     }
     $state = RunState::import($given);
-    return (new ViewsPass($shop, $state, $report, scheduled: !in_array('--views-only', $arguments, true)))
-        ->run(new BacklogLimits($shop, $limits, $state), followsCrash: in_array('--after-crash', $arguments, true));
+    $pass = new ViewsPass($shop, $state, $report, scheduled: !in_array('--views-only', $arguments, true));
+    return $pass->run(
+        new BacklogLimits($shop, $limits, $state),
+        followsCrash: in_array('--after-crash', $arguments, true),
+        death: base64_decode(Pass::option('died'))
+    );
 });

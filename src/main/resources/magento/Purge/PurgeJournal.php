@@ -37,6 +37,12 @@ final class PurgeJournal
         $this->categoriesPurgedAt = $stored['categoriesPurgedAt'] ?? 0;
     }
 
+    /** The view whose update an earlier pass has left unfinished. */
+    public function interruptedView(): ?string
+    {
+        return $this->previous['view'] ?? null;
+    }
+
     /**
      * Returns whether an update was interrupted. Its view repeats the update, and thereby registers its tags again.
      *

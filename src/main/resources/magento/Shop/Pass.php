@@ -31,6 +31,7 @@ final class Pass
             $shop->database->ids('SELECT 1');
             echo "[indexer-coordinator-pass:connected]\n";
             $report = new PassReport($shop->database, self::option('flag'), self::option('pass'));
+            Shop::onShutdown($report->sendIfDying(...));
             $given = self::option('state');
             $next = $task($shop, $given ? json_decode(gzuncompress(base64_decode($given)), true) : [], $report);
             if (is_bool($next)) {
@@ -48,7 +49,8 @@ final class Pass
         return sprintf('next %d %d %s', $this->followsProgress, $this->delay, $state);
     }
 
-    private static function option(string $name): string
+    /** The value of the argument --NAME=VALUE, or an empty string. */
+    public static function option(string $name): string
     {
         return (string) current(preg_filter("/^--$name=/", '', $_SERVER['argv']));
     }

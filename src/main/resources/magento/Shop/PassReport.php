@@ -4,12 +4,17 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Shop;
 
+use Throwable;
+
 /**
  * Reports the results of a pass to the node (PassResults.java). Each report repeats all results so far, and one
  * precedes each view's update, so the last one shows what a pass that dies may have changed.
  */
 final class PassReport
 {
+    private const FATAL_ERRORS = E_ERROR | E_PARSE | E_CORE_ERROR | E_COMPILE_ERROR | E_USER_ERROR;
+    private const MAX_ERROR_BYTES = 300;
+
     /** The view whose update is in progress. */
     private ?string $view = null;
     /** @var array<string, bool> by view that this pass has written, whether its update is complete */
@@ -53,6 +58,12 @@ final class PassReport
         $this->results['behind'] = $behind;
     }
 
+    /** The run fails because a view kills PHP. */
+    public function markFatal(string $error): void
+    {
+        $this->results['error'] ??= $error;
+    }
+
     /** Reports the updates so far, so that the node does not blame the last view for a later kill. */
     public function sendProgress(): void
     {
@@ -66,6 +77,28 @@ final class PassReport
         $line = $this->line($status);
         $this->store($line);
         echo "$line\n";
+    }
+
+    /** Call this at shutdown. It reports the error if that has interrupted a view's update. */
+    public function sendIfDying(): void
+    {
+        if ($this->view === null) {
+            return;
+        }
+        $error = error_get_last();
+        $message = 'the view has called exit';
+        if ($error !== null && ($error['type'] & self::FATAL_ERRORS)) {
+            $message = "{$error['message']} in {$error['file']}:{$error['line']}";
+        }
+        $this->markFatal(Shop::printable($message, self::MAX_ERROR_BYTES));
+        $line = $this->line('died');
+        echo "$line\n";
+        try {
+            $this->database->rollBack();
+            $this->store($line);
+        } catch (Throwable) {
+            // The error may have left the connection unusable. The stored report already names the view.
+        }
     }
 
     private function line(string $status): string

@@ -29,6 +29,8 @@ final class Shop
     public const REINDEX_INVALID = 'indexer_reindex_all_invalid';
     public const CLEAN_CHANGELOGS = 'indexer_clean_all_changelogs';
 
+    private const SHUTDOWN_RESERVE_BYTES = 2 * 1024 * 1024;
+
     public readonly Database $database;
 
     private function __construct(public readonly ObjectManagerInterface $objects)
@@ -43,10 +45,10 @@ final class Shop
      */
     public static function run(callable $task): never
     {
-        // An extension that calls exit must not look like a success. Forked workers exit normally.
-        $unfinished = getmypid();
-        register_shutdown_function(static function () use (&$unfinished): void {
-            if ($unfinished === getmypid()) {
+        // An extension that calls exit must not look like a success.
+        $isFinished = false;
+        self::onShutdown(static function () use (&$isFinished): void {
+            if (!$isFinished) {
                 echo "PHP exited before the work was complete.\n";
                 // Registered now so that Magento's own shutdown functions run first.
                 register_shutdown_function(static fn () => exit(255));
@@ -57,15 +59,28 @@ final class Shop
         $objects = Bootstrap::create(BP, $parameters)->getObjectManager();
         if (!$objects->get(DeploymentConfig::class)->get('cron/enabled', 1)) {
             echo "Cron is disabled.\n";
-            $unfinished = null;
+            $isFinished = true;
             exit(0);
         }
         $objects->get(State::class)->setAreaCode('crontab');
         $objects->configure($objects->get(ConfigLoaderInterface::class)->load('crontab'));
         $objects->get(AreaList::class)->getArea('crontab')->load('translate');
         $result = $task(new self($objects));
-        $unfinished = null;
+        $isFinished = true;
         exit(is_int($result) ? $result : (int) !$result);
+    }
+
+    /** Runs a function when this process exits, even for lack of memory. Forked workers do not run it. */
+    public static function onShutdown(callable $work): void
+    {
+        $process = getmypid();
+        $reserve = str_repeat(' ', self::SHUTDOWN_RESERVE_BYTES);
+        register_shutdown_function(static function () use ($work, $process, &$reserve): void {
+            $reserve = null;
+            if ($process === getmypid()) {
+                $work();
+            }
+        });
     }
 
     /** @return array<string, array<string, mixed>> the enabled indexers by id, in execution order */

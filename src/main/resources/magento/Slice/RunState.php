@@ -21,6 +21,8 @@ final class RunState
 
     /** @var list<string> the postponed views that wait for the next minute */
     public array $blocked = [];
+    /** @var list<string> the postponed views that wait for the next run, because they kill PHP */
+    public array $excluded = [];
     public bool $lockTimedOut = false;
     /** @var array<string, string> by step that fails the run, its error */
     public array $failed = [];

@@ -28,13 +28,6 @@ use Throwable;
  */
 final class ViewsPass
 {
-    /** A view that lock waits have postponed for this many seconds fails the run. */
-    private const MAX_POSTPONEMENT = 600;
-
-    /** A view that still fails this many seconds after it was postponed fails the run. A restart takes less. */
-    private const MAX_FAILURE = 60;
-
-    private const MAX_ERROR_BYTES = 500;
     private const MAX_STEP_ERROR_BYTES = 150;
 
     /** Seconds after which a run with a backlog does the work of the scheduled run that it keeps out. */
@@ -44,6 +37,7 @@ final class ViewsPass
     private ViewDependencies $dependencies;
     private PurgeJournal $journal;
     private LockWaits $waits;
+    private Postponements $postponements;
     private OptionalRepairs $repairs;
 
     /** @param bool $scheduled false for the frequent runs that magento.watch triggers */
@@ -58,17 +52,27 @@ final class ViewsPass
         $this->views = new Views($shop, SelectedViews::install($shop));
         $this->repairs = new OptionalRepairs($shop, $this->waits);
         $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs);
+        $this->postponements = new Postponements($shop, $this->views, $state);
         if ($state->startedAt === null) {
             $state->startedAt = $shop->now();
             $state->scheduledAt = $scheduled ? null : $state->startedAt;
-            $state->blocked = array_keys($this->postponed());
+            $this->postponements->beginRun();
         }
     }
 
-    /** Returns the next pass, or whether the run has succeeded. */
-    public function run(BacklogLimits $limits, bool $followsCrash): Pass|bool
+    /**
+     * Returns the next pass, or whether the run has succeeded.
+     *
+     * @param bool $followsCrash whether the previous pass of this run has died
+     * @param string $death why the previous pass of this or the last run has died; empty if it has not
+     */
+    public function run(BacklogLimits $limits, bool $followsCrash, string $death): Pass|bool
     {
         $startup = microtime(true) - $_SERVER['REQUEST_TIME_FLOAT'];
+        $interrupted = $this->views->queues[$this->journal->interruptedView() ?? ''] ?? null;
+        if ($interrupted !== null && $death !== '') {
+            $this->postponements->afterDeath($interrupted, $death, hasEndedRun: !$followsCrash);
+        }
         $wasInterrupted = $this->journal->recover($this->views, $this->dependencies->interrupted(...));
         if ($wasInterrupted || $followsCrash) {
             return $this->recover();
@@ -93,8 +97,10 @@ final class ViewsPass
             $this->step('cleanup', $this->cleanUp(...));
         }
         if ($endsScheduledRun) {
+            $this->postponements->endScheduledRun();
             // Slices may have indexed only a part of the changes of these views.
-            $this->report->markPurged(behind: [...array_keys($this->postponed()), ...$slices->order->published()]);
+            $behind = [...array_keys($this->postponements->all()), ...$slices->order->published()];
+            $this->report->markPurged($behind);
         }
         if ($next === null) {
             return !$this->reportFailures();
@@ -124,7 +130,7 @@ final class ViewsPass
     private function prepare(): void
     {
         $this->state->scheduledAt = $this->shop->now();
-        $this->state->blocked = [];
+        $this->postponements->beginMinute();
         $this->state->lockTimedOut = false;
         $this->step('shop report', (new ShopReport($this->shop))->publish(...));
         $this->repairs->repeat($this->dependencies->repeatRepair(...));
@@ -174,15 +180,9 @@ final class ViewsPass
     private function plannedViews(): array
     {
         if ($this->state->plan->isForPostponedViews()) {
-            return array_intersect_key($this->unblocked(), array_flip($this->state->plan->views));
+            return array_intersect_key($this->postponements->unblocked(), array_flip($this->state->plan->views));
         }
-        return array_diff_key($this->views->queues, $this->postponed());
-    }
-
-    /** @return array<string, ViewQueue> */
-    private function unblocked(): array
-    {
-        return array_diff_key($this->views->queues, array_flip($this->state->blocked));
+        return array_diff_key($this->views->queues, $this->postponements->all());
     }
 
     private function readExtensionViews(ViewUpdater $updater, ExtensionOrder $order): void
@@ -200,7 +200,7 @@ final class ViewsPass
             }
             $order->readDueRows($queue);
         };
-        foreach (array_intersect_key($this->unblocked(), $this->views->awaited) as $queue) {
+        foreach (array_intersect_key($this->postponements->unblocked(), $this->views->awaited) as $queue) {
             try {
                 $this->waits->limit($queue->record->postponedSince, fn () => $read($queue));
             } catch (Throwable) {
@@ -214,7 +214,7 @@ final class ViewsPass
     private function viewsToResume(Slices $slices): array
     {
         $ids = [];
-        foreach ($this->unblocked() as $id => $queue) {
+        foreach ($this->postponements->unblocked() as $id => $queue) {
             $isWanted = $queue->record->postponedSince !== null || array_intersect($this->views->before($id), $ids);
             if ($isWanted && !$slices->behindBefore($id)) {
                 $ids[] = $id;
@@ -258,26 +258,14 @@ final class ViewsPass
         }
     }
 
-    /** @return array<string, ViewQueue> */
-    private function postponed(): array
-    {
-        return array_filter($this->views->queues, fn (ViewQueue $queue): bool => isset($queue->record->postponedSince));
-    }
-
     private function attempt(ViewUpdater $updater, ExtensionOrder $order, ViewQueue $queue): void
     {
-        $record = $queue->record;
         try {
-            $this->waits->limit($record->postponedSince, fn () => $updater->update($queue));
-            if ($record->lastingError !== null && $order->hasWaited($queue->id)) {
-                $this->state->blocked[] = $queue->id;
-            } else {
-                $record->postponedSince = $record->lastingError = null;
-            }
-            $record->save();
+            $this->waits->limit($queue->record->postponedSince, fn () => $updater->update($queue));
+            $this->postponements->afterSuccess($queue, $order->hasWaited($queue->id));
         } catch (Throwable $error) {
             $this->handleFailure($order, $queue, $error);
-            $record->save();
+            $queue->record->save();
         }
     }
 
@@ -286,28 +274,15 @@ final class ViewsPass
         $isFinalAttempt = $this->state->plan->isFinalAttempt($this->scheduled);
         $keepsDeadlocking = $isFinalAttempt && $this->waits->isDeadlock($error);
         if ($keepsDeadlocking || $this->waits->isTimeout($error)) {
-            $this->postpone($queue, null);
+            $this->postponements->afterLockWait($queue);
             return;
         }
         $this->shop->report($queue->id, $error);
         if ($isFinalAttempt) {
-            $this->postpone($queue, $error);
+            $this->postponements->afterFinalAttempt($queue, $error);
         } else {
             $order->retry($queue->id);
         }
-    }
-
-    /** @param Throwable|null $error null for a lock wait */
-    private function postpone(ViewQueue $queue, ?Throwable $error): void
-    {
-        $this->state->blocked[] = $queue->id;
-        $this->state->due->waive($queue->id);
-        $since = $queue->record->postponedSince ??= $this->shop->now();
-        if ($error !== null && $this->shop->now() - $since >= self::MAX_FAILURE) {
-            $queue->record->lastingError = Shop::printable(Shop::describe($error), self::MAX_ERROR_BYTES);
-        }
-        $reason = $error === null ? 'another transaction holds a lock' : 'it has failed';
-        echo "$queue->id: postponed to the next scheduled run, because $reason\n";
     }
 
     /** Returns whether the run fails. An overdue view fails frequent runs too, or each would resolve the problem. */
@@ -317,19 +292,8 @@ final class ViewsPass
         foreach ($this->state->failed as $step => $message) {
             echo "$step: error: failed earlier in this run: $message\n";
         }
-        $overdue = $this->repairs->report();
-        foreach ($this->postponed() as $id => $queue) {
-            $seconds = $this->shop->now() - $queue->record->postponedSince;
-            $minutes = intdiv($seconds, 60);
-            if ($queue->record->lastingError !== null) {
-                $overdue = true;
-                echo "$id: error: not updated for $minutes min: {$queue->record->lastingError}\n";
-            } elseif ($seconds >= self::MAX_POSTPONEMENT) {
-                $overdue = true;
-                echo "$id: error: postponed by lock waits for $minutes minutes;"
-                    . " look for a long transaction in information_schema.INNODB_TRX\n";
-            }
-        }
-        return $overdue || $this->state->failed;
+        $lacksRepairs = $this->repairs->report();
+        $hasOverdueViews = $this->postponements->reportOverdue($this->report);
+        return $this->state->failed || $lacksRepairs || $hasOverdueViews;
     }
 }

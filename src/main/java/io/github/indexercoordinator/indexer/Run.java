@@ -357,7 +357,8 @@ final class Run implements Lease.Listener {
         if (next instanceof RunPlan.Next.Done) {
             return Future.succeededFuture(next);
         }
-        return work.endStatements().map(ended -> ended ? next : new RunPlan.Next.Done(RunResult.failed(exitCode)));
+        RunResult failure = next instanceof RunPlan.Next.Repair repair ? repair.failure() : RunResult.failed(exitCode);
+        return work.endStatements().map(ended -> ended ? next : new RunPlan.Next.Done(failure));
     }
 
     @Override
@@ -523,7 +524,9 @@ final class Run implements Lease.Listener {
     private String failureReason(RunOutcome outcome) {
         String line = output.errorLine();
         return result.filter(failed -> outcome.equals(RunOutcome.FAILED))
-                .map(failed -> failed.detail()
+                .map(failed -> failed.error()
+.filter(error -> output.isShared())
+.or(failed::detail)
                         .or(failed::signal)
                         .orElse(line.isEmpty() ? "exit code " + failed.exitCode() : line))
                 .orElse(line);

@@ -128,6 +128,10 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
                 .filter(text -> !text.isEmpty() && !outcome.succeeded());
     }
 
+    boolean isShared() {
+        return sharesOutput;
+    }
+
     /** The line that best explains a failure; may be empty. */
     String errorLine() {
         return sharesOutput ? ErrorLine.of(outputs.of(runId).orElse("")) : "";

@@ -67,8 +67,12 @@ public interface RunPlan {
             }
         }
 
-        /** Repairs what a killed command has left, once its statements have ended, and returns the next step. */
-        record Repair(Supplier<Future<Next>> action) implements Next {}
+        /**
+         * Repairs what a killed command has left, once its statements have ended, and returns the next step.
+         *
+         * @param failure the run's result if those statements may still be running
+         */
+        record Repair(Supplier<Future<Next>> action, RunResult failure) implements Next {}
 
         record Done(RunResult result) implements Next {}
     }

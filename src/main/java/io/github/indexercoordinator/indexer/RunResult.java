@@ -11,8 +11,9 @@ import java.util.function.UnaryOperator;
  * @param exitCode the last command's own; 128 + n after signal n
  * @param detail why it failed, where more is known than its exit code
  * @param repaired indexers whose stale status from an earlier run was reset
+ * @param error what the command has reported as the cause; as confidential as its output
  */
-public record RunResult(int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired) {
+public record RunResult(int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired, Optional<String> error) {
     /** A higher exit code stands for a signal. */
     static final int SIGNALS = 128;
 
@@ -21,6 +22,10 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
 
     public RunResult {
         repaired = List.copyOf(repaired);
+    }
+
+    public RunResult(int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired) {
+        this(exitCode, succeeded, detail, repaired, Optional.empty());
     }
 
     /** Describes the signal that killed the command. Empty for other exit codes, such as PHP's 255. */
@@ -60,11 +65,11 @@ public record RunResult(int exitCode, boolean succeeded, Optional<String> detail
     }
 
     public RunResult withRepaired(Collection<String> indexers) {
-        return new RunResult(exitCode, succeeded, detail, List.copyOf(indexers));
+        return new RunResult(exitCode, succeeded, detail, List.copyOf(indexers), error);
     }
 
     /** The detail may quote an error that the command stored in Magento's database. */
     RunResult masked(UnaryOperator<String> mask) {
-        return new RunResult(exitCode, succeeded, detail.map(mask), repaired);
+        return new RunResult(exitCode, succeeded, detail.map(mask), repaired, error.map(mask));
     }
 }

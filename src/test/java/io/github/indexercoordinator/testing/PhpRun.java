@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.testing;
 
+import io.github.indexercoordinator.magento.plan.PassDeath;
 import java.time.Duration;
 import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -55,9 +56,10 @@ public final class PhpRun {
             });
             int code = pass.get().waitFor();
             Optional<Next> next = passes.ended(code, command).result();
-            if (survivesDeaths && code == KILLED) {
+            Optional<PassDeath> death = passes.death().filter(PassDeath::isRecoverable);
+            if (survivesDeaths && death.isPresent()) {
                 List<String> recovery = new ArrayList<>(command);
-                recovery.add("--after-crash");
+                recovery.addAll(death.get().recoveryOptions());
                 next = Optional.of(new Next.Command(passes.begin(recovery), Duration.ZERO));
             }
             if (next.isEmpty() || number == maxPasses) {

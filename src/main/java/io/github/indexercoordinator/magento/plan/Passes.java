@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.magento.plan;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlan.Next;
 import io.github.indexercoordinator.indexer.RunResult;
@@ -23,9 +25,10 @@ public final class Passes {
 
     private static final int UNFINISHED = 75;
     private static final int FATAL_ERROR = 255;
+    private static final String UNREPORTED_ERROR = "it could not report its error; read the run's output or PHP's log";
     /** May follow output of an extension that has not ended its line. */
     private static final Pattern REPORT = Pattern.compile(Pattern.quote(RunPlan.CONTROL_PREFIX)
-            + "(?<status>connected|running|last (?<succeeded>[01])"
+            + "(?<status>connected|running|died|last (?<succeeded>[01])"
             + "|next (?<progress>[01]) (?<delay>\\d) (?<state>[A-Za-z0-9+/=]+))"
             + "(?: (?<results>[A-Za-z0-9+/=]+))?]\\s*$");
 
@@ -53,6 +56,9 @@ public final class Passes {
 
     private boolean lacksEarlierReport;
 
+    private final Map<Optional<String>, Integer> deathsByView = new HashMap<>();
+    private Optional<PassDeath> death = Optional.empty();
+
     public Passes(String job, IndexerStates shop) {
         this.shop = shop;
         flag = "pass_" + job.replaceAll("[^\\w.-]", "_");
@@ -65,6 +71,7 @@ public final class Passes {
         current = PassResults.NONE;
         mayLackReport = true;
         endedNormally = false;
+        death = Optional.empty();
         request = null;
         last = false;
         id = UUID.randomUUID().toString();
@@ -100,7 +107,7 @@ public final class Passes {
             request = new Request(report.group("progress").equals("1"), delay);
             state = List.of("--state=" + report.group("state"));
         }
-        mayLackReport = !hasReportedEnd();
+        mayLackReport = !hasReportedEnd() && !report.group("status").equals("died");
     }
 
     private boolean hasReportedEnd() {
@@ -125,7 +132,7 @@ public final class Passes {
         return canReceiveReports;
     }
 
-    /** The next pass or the run's failure. Empty if the pass was the last or has died, so that its exit code counts. */
+    /** The next pass or the run's failure. Empty if its exit code or its {@link #death} decides. */
     public synchronized Future<Optional<Next>> ended(int exitCode, List<String> command) {
         // A wrapper may hide the output, and replace the exit code.
         Future<?> reported = Future.succeededFuture();
@@ -145,7 +152,12 @@ public final class Passes {
     }
 
     private synchronized Optional<Next> next(int exitCode, List<String> command) {
-        if (exitCode == FATAL_ERROR || RunResult.of(exitCode).signal().isPresent()) {
+        Optional<String> signal = RunResult.of(exitCode).signal();
+        if (signal.isPresent() || current.view().isPresent()) {
+            countDeath(current.error().or(() -> signal).orElse(UNREPORTED_ERROR));
+            return Optional.empty();
+        }
+        if (exitCode == FATAL_ERROR) {
             return Optional.empty();
         }
         endedNormally = hasReportedEnd();
@@ -159,10 +171,24 @@ public final class Passes {
                     ? Optional.empty()
                     : failure(exitCode, "PHP did not report the end of its work; check the job's command and output");
         }
-        withoutProgress = next.followsProgress() ? 0 : withoutProgress + 1;
+        withoutProgress++;
+        if (next.followsProgress()) {
+            withoutProgress = 0;
+            deathsByView.clear();
+        }
         return withoutProgress >= MAX_WITHOUT_PROGRESS
                 ? failure(exitCode, withoutProgress + " PHP processes in a row made no progress; read the run's output")
                 : Optional.of(new Next.Command(begin(command), next.delay(), next.followsProgress()));
+    }
+
+    private void countDeath(String error) {
+        death = Optional.of(new PassDeath(current.view(), error, deathsByView.merge(current.view(), 1, Integer::sum)));
+        withoutProgress = 0; // Deaths have their own limit.
+    }
+
+    /** Present if the pass that has just {@link #ended} has died. */
+    public synchronized Optional<PassDeath> death() {
+        return death;
     }
 
     private static Optional<Next> failure(int exitCode, String detail) {

@@ -22,6 +22,8 @@ enum Verdict {
     JOB_FAILED,
     /** The views were updated, but invalid indexes cannot be found without Magento's database. */
     NO_DATABASE,
+    /** PHP has died during the update of a view. */
+    PHP_DIED,
     /** Magento's cron is switched off. */
     CRON_DISABLED;
 

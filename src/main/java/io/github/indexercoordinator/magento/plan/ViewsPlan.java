@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.lock.RunInfo;
+import java.util.Optional;
 import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.RunPlan;
@@ -34,7 +36,6 @@ final class ViewsPlan implements RunPlan {
     private final Set<String> repaired = new ConcurrentSkipListSet<>();
     private final Runnable reported;
     private final boolean viewsOnly;
-    private boolean again;
 
     /**
      * The plan of one run.
@@ -65,7 +66,13 @@ final class ViewsPlan implements RunPlan {
 
     @Override
     public Future<Next> begin() {
-        return next(new StaleMarkRule(run.repeats(), run.before().info()), command());
+        RunInfo before = run.before().info();
+        List<String> options = new ArrayList<>();
+        if (Verdict.PHP_DIED.detail().equals(Optional.of(before.detail()))) {
+            // PHP ignores this unless that run had to end before its recovery.
+            options.add(PassDeath.option(before.failures().error().text()));
+        }
+        return next(new StaleMarkRule(run.repeats(), before), command(options));
     }
 
     private Future<Next> next(StaleMarkRule rule, List<String> command) {
@@ -93,12 +100,12 @@ final class ViewsPlan implements RunPlan {
                 .otherwiseEmpty();
     }
 
-    private List<String> command(String... options) {
+    private List<String> command(List<String> options) {
         List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.expand(words));
         if (viewsOnly) {
             command.add("--views-only");
         }
-        command.addAll(List.of(options));
+        command.addAll(options);
         whenBehind.forEach((indexer, changes) -> command.add(indexer + "=" + changes));
         return command;
     }
@@ -111,16 +118,39 @@ final class ViewsPlan implements RunPlan {
 
     @Override
     public Future<Next> ended(int exitCode) {
-        if (!again && RunResult.of(exitCode).signal().isPresent()) {
-            again = true; // a price should not wait for the next minute as well
-            StaleMarkRule rule = new StaleMarkRule(true, run.before().info());
-            return Future.succeededFuture(new Next.Repair(() -> next(rule, command("--after-crash"))));
+        if (signs.all().contains(OutputSigns.Sign.CRON_DISABLED)) {
+            return Future.succeededFuture(done(exitCode));
         }
-        return signs.all().contains(OutputSigns.Sign.CRON_DISABLED)
-                ? Future.succeededFuture(done(exitCode))
-                : passes.ended(exitCode, command())
-                        .map(found -> found.map(next -> next instanceof Next.Done failed ? done(failed.result()) : next)
-                                .orElseGet(() -> done(exitCode)));
+        return passes.ended(exitCode, command(List.of())).map(next -> afterPass(exitCode, next));
+    }
+
+    private Next afterPass(int exitCode, Optional<Next> next) {
+        Optional<PassDeath> death = passes.death();
+        if (death.isPresent()) {
+            return afterDeath(exitCode, death.get());
+        }
+        Optional<String> errorOfExcludedView = passes.results().error();
+        if (errorOfExcludedView.isPresent()) {
+            return done(died(exitCode, errorOfExcludedView.get()));
+        }
+        if (next.isEmpty()) {
+            return done(exitCode);
+        }
+        return next.get() instanceof Next.Done failed ? done(failed.result()) : next.get();
+    }
+
+    private Next afterDeath(int exitCode, PassDeath death) {
+        RunResult failure = death.view().isPresent() ? died(exitCode, death.description()) : RunResult.of(exitCode);
+        if (!death.isRecoverable()) {
+            return done(failure);
+        }
+        StaleMarkRule rule = new StaleMarkRule(true, run.before().info());
+        return new Next.Repair(() -> next(rule, command(death.recoveryOptions())), failure);
+    }
+
+    /** A wrapper may have replaced the exit code with 0. */
+    private static RunResult died(int exitCode, String error) {
+        return new RunResult(Math.max(1, exitCode), false, Verdict.PHP_DIED.detail(), List.of(), Optional.of(error));
     }
 
     private Next done(int exitCode) {
