@@ -94,6 +94,27 @@ final class ChangelogTable
         return new Slice(array_keys($found), $versions, array_values($found));
     }
 
+    /**
+     * @param list<int>|null $entities null for all
+     * @return array<int, int> by entity, its number of rows among those that entities() reads
+     */
+    public function rowCounts(?array $entities, int $after, int $upTo = PHP_INT_MAX, int $except = 0): array
+    {
+        $filter = "version_id <= $upTo AND version_id <> $except";
+        if ($entities !== null) {
+            $filter .= " AND $this->column IN (?)";
+        }
+        $counts = [];
+        do {
+            $rows = $this->page("version_id > $after AND $filter", 'ASC', self::READ_BATCH, $entities ?? []);
+            foreach ($rows as $entity) {
+                $counts[$entity] = ($counts[$entity] ?? 0) + 1;
+            }
+            $after = array_key_last($rows);
+        } while (count($rows) === self::READ_BATCH);
+        return $counts;
+    }
+
     /** @return list<int> the entities of the first rows after a version */
     public function oldest(int $after, int $count): array
     {

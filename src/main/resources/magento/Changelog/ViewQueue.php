@@ -57,6 +57,15 @@ final class ViewQueue
         return $this->log->among($entities, 0, except: $this->record->processed);
     }
 
+    /**
+     * @param list<int>|null $entities null for all
+     * @return array<int, int> by entity, the number of its rows that are not known to be indexed
+     */
+    public function rowCounts(?array $entities, int $upTo = PHP_INT_MAX): array
+    {
+        return $this->log->rowCounts($entities, 0, $upTo, except: $this->record->processed);
+    }
+
     /** @param list<int> $entities */
     public function requeue(array $entities): void
     {

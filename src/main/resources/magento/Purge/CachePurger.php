@@ -14,7 +14,9 @@ final class CachePurger
 {
     /** Every cached page that shows a product has this tag, as well as that of the product. */
     public const ALL_PRODUCTS = 'cat_p';
-    public const ONE_PRODUCT = '/^cat_p_\d+$/';
+    private const ONE_PRODUCT = '/^cat_p_\d+$/';
+    /** Keeps a record far below the 16 MB of its column. */
+    private const MAX_STORED_TAGS = 100000;
 
     private CacheContext $context;
     private DeferredCacheContext $deferred;
@@ -50,12 +52,34 @@ final class CachePurger
     {
         $tags = array_values(array_unique([...$this->take(), ...$tags]));
         if (in_array(self::ALL_PRODUCTS, $tags, true)) {
-            $tags = array_values(preg_grep(self::ONE_PRODUCT, $tags, PREG_GREP_INVERT));
+            $tags = self::withoutProducts($tags);
         }
         if ($tags) {
             $this->cleaner->start();
             $this->context->registerTags($tags);
             $this->cleaner->flush();
         }
+    }
+
+    /**
+     * @param list<string> $tags
+     * @return list<string> without the tags of single products
+     */
+    public static function withoutProducts(array $tags): array
+    {
+        return array_values(preg_grep(self::ONE_PRODUCT, $tags, PREG_GREP_INVERT));
+    }
+
+    /**
+     * @param list<string> $tags
+     * @return list<string> tags that purge at least the same pages, and fit into a record
+     */
+    public static function compact(array $tags): array
+    {
+        $tags = array_unique($tags);
+        if (count($tags) > self::MAX_STORED_TAGS) {
+            $tags = array_unique(preg_replace(self::ONE_PRODUCT, self::ALL_PRODUCTS, $tags));
+        }
+        return array_values($tags);
     }
 }

@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Purge;
 
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
+use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Database;
 
 /**
@@ -30,13 +31,39 @@ final class PredictedTags
         if (!in_array($queue->id, self::VIEWS, true)) {
             return [];
         }
-        $changed = $slice ?? $queue->log->entities($from, limit: self::MAX_CHANGES + 1);
+        return $this->ofEntities($queue->id, $slice ?? $queue->log->entities($from, limit: self::MAX_CHANGES + 1));
+    }
+
+    /**
+     * Search usually relies on the tags of earlier views, which were purged while it failed. It registers only the
+     * categories of the documents that it writes, so a listing would keep the gap of a sold-out product.
+     *
+     * @param list<int> $entities
+     * @return list<string> the tags to purge when a view has indexed these entities after a failure
+     */
+    public function afterFailure(string $view, array $entities): array
+    {
+        if (!in_array($view, [...self::VIEWS, Views::SEARCH], true)) {
+            return [];
+        }
+        return $this->ofEntities($view, $entities);
+    }
+
+    /**
+     * @param list<int> $changed
+     * @return list<string>
+     */
+    private function ofEntities(string $view, array $changed): array
+    {
+        if (!$changed) {
+            return [];
+        }
         if (count($changed) > self::MAX_CHANGES) {
             $categories = $this->database->ids('SELECT entity_id FROM {catalog_category_entity}');
             return [CachePurger::ALL_PRODUCTS, ...array_map(fn (int $id): string => "cat_c_$id", $categories)];
         }
         $finder = new Products($this->database);
-        $products = $finder->withParents($finder->of($queue->id, $changed));
+        $products = $finder->withParents($finder->of($view, $changed));
         return [
             ...array_map(fn (int $id): string => "cat_p_$id", $products),
             ...array_map(fn (int $id): string => "cat_c_$id", $this->categories($products)),

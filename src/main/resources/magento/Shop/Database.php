@@ -126,6 +126,18 @@ final class Database
         return (array) $this->flags->getFlagData(self::FLAG_PREFIX . $name);
     }
 
+    /** @return array<string, array<string, mixed>> the records by the rest of their name */
+    public function flagsStartingWith(string $start): array
+    {
+        $prefix = self::FLAG_PREFIX . $start;
+        $pattern = addcslashes($prefix, '_') . '%';
+        $records = [];
+        foreach ($this->column('SELECT flag_code FROM {flag} WHERE flag_code LIKE ?', [$pattern]) as $code) {
+            $records[substr($code, strlen($prefix))] = (array) $this->flags->getFlagData($code);
+        }
+        return $records;
+    }
+
     /** @param array<string, mixed> $value an empty value deletes the record */
     public function setFlag(string $name, array $value): void
     {

@@ -11,8 +11,12 @@ use IndexerCoordinator\Cron\Shop\Shop;
 /** Acknowledges the changelog rows that successful rebuilds have covered, and lets their dependents catch up. */
 final class CompletedRebuilds
 {
-    public function __construct(private Shop $shop, private Views $views, private ViewDependencies $dependencies)
-    {
+    public function __construct(
+        private Shop $shop,
+        private Views $views,
+        private ViewDependencies $dependencies,
+        private FailedUpdates $failures
+    ) {
     }
 
     public function acknowledge(): void
@@ -30,7 +34,9 @@ final class CompletedRebuilds
             if ($queue->log->exists()) {
                 $version = $queue->reloadVersion();
                 $current = $this->rebuiltAfter($time, $completed);
-                $this->dependencies->indexed($queue, $queue->unprocessed($version), except: $current);
+                $rebuilt = $queue->unprocessed($version);
+                $this->dependencies->indexed($queue, $rebuilt, except: $current);
+                $this->failures->afterSuccess($queue, $rebuilt);
                 $queue->acknowledge($checkpoints[$id]->rows, $version);
             }
             $checkpoints[$id]->discard();

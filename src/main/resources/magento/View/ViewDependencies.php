@@ -138,11 +138,15 @@ final class ViewDependencies
         ];
     }
 
-    /** If another process has already indexed the late rows, the update that follows finds no difference. */
-    public function beforeRecovery(ViewQueue $queue, int $version): void
+    /**
+     * If another process has already indexed the late rows, the update that follows finds no difference.
+     *
+     * @param callable(list<int>): list<int> $uncovered leaves out the entities that a failure has already queued
+     */
+    public function beforeRecovery(ViewQueue $queue, int $version, callable $uncovered): void
     {
         if ($queue->id === Products::CATEGORY_TREE) {
-            $this->requeueAll($queue, $queue->unprocessed($version));
+            $this->requeueAll($queue, $uncovered($queue->unprocessed($version)));
         } elseif ($queue->id === Products::RULE_DEFINITIONS && $queue->unprocessed($version)) {
             $this->keepRulePrices(fn () => RulePrices::ofView($this->shop)->distrustIfReplaced($queue->record->stamp));
         }

@@ -10,7 +10,6 @@ use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Changelog\Slice;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
-use IndexerCoordinator\Cron\Purge\PredictedTags;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Search\CategoryNames;
 use IndexerCoordinator\Cron\Search\SearchWrites;
@@ -29,6 +28,7 @@ final class ViewUpdater
         private ViewDependencies $dependencies,
         private Slices $slices,
         private PurgeJournal $journal,
+        private FailedUpdates $failures,
         private BacklogLimits $limits,
         private PassReport $report
     ) {
@@ -62,11 +62,12 @@ final class ViewUpdater
             return null;
         }
         if (RebuildCheckpoint::find($this->shop->database, $queue->id) !== null) {
-            (new CompletedRebuilds($this->shop, $this->views, $this->dependencies))->acknowledge();
+            (new CompletedRebuilds($this->shop, $this->views, $this->dependencies, $this->failures))->acknowledge();
         }
         $head = $queue->log->head();
         // If the changelog was recreated, the remembered version would name a different row.
         $queue->repeatAfter(min($head, $from));
+        $this->failures->coverVanishedRows($queue);
         if ($head < $from) {
             // After a reset of the changelog's counter, requeued rows would be skipped too. Nodes report this state.
             return null;
@@ -82,7 +83,8 @@ final class ViewUpdater
             $this->slices->order->hold($queue->id);
             return null;
         }
-        $this->dependencies->beforeRecovery($queue, $from);
+        $uncovered = fn (array $entities): array => $this->failures->uncovered($queue, $entities);
+        $this->dependencies->beforeRecovery($queue, $from, $uncovered);
         $late = $queue->recoverLateRows($from);
         if ($late > 0) {
             printf("%s: %s recovered\n", $queue->id, self::count($late, 'late change'));
@@ -117,9 +119,9 @@ final class ViewUpdater
             Hooks::attempt('postponed rule groups', fn () => RuleGroupRefill::install($this->shop));
         }
         $this->dependencies->beforeUpdate($queue, $from);
-        $predicted = (new PredictedTags($this->shop->database))->of($queue, $from, $slice?->entities);
+        $update = $this->failures->describe($queue, $from, $slice?->entities);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
-        $this->journal->begin($queue->id, $from, $slice?->entities, $predicted);
+        $this->journal->begin($update);
         echo "$queue->id: updating\n";
         try {
             $this->report->beginUpdate($queue->id);
@@ -134,14 +136,13 @@ final class ViewUpdater
         } catch (Throwable $error) {
             // Magento's own reset is lost if it ran inside a transaction that the view left open.
             $this->shop->resetView($queue->id);
-            $this->dependencies->interrupted($queue, $from, $slice?->entities);
-            $this->journal->end($predicted);
+            $this->failures->afterFailure($queue, $update);
             throw $error;
         } finally {
             ChangelogWalk::$current = null;
             $this->report->endUpdate();
         }
-        $this->journal->end();
+        $this->journal->complete();
         if ($indexed === null) {
             $this->report->markSkipped($queue->id);
             $pending = self::count($this->slices->progress->remaining($queue), 'change');
@@ -151,6 +152,7 @@ final class ViewUpdater
         $queue->record->ignoresWalker = !$walk->wasUsed() && ChangelogWalk::serves($this->shop, $queue->id);
         $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
         $this->report->markUpdated($queue->id);
+        $this->failures->afterSuccess($queue, $indexed);
         $seconds = microtime(true) - $started;
         printf("%s: %s indexed in %.1f s\n", $queue->id, self::count(count($indexed), 'change'), $seconds);
         if ($walk->hasIndexedSlice()) {

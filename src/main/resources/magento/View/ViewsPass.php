@@ -8,6 +8,7 @@ use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
 use IndexerCoordinator\Cron\Changelog\CompleteBatches;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
+use IndexerCoordinator\Cron\Purge\JournaledUpdate;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
@@ -36,6 +37,7 @@ final class ViewsPass
     private Views $views;
     private ViewDependencies $dependencies;
     private PurgeJournal $journal;
+    private FailedUpdates $failures;
     private LockWaits $waits;
     private Postponements $postponements;
     private OptionalRepairs $repairs;
@@ -52,6 +54,7 @@ final class ViewsPass
         $this->views = new Views($shop, SelectedViews::install($shop));
         $this->repairs = new OptionalRepairs($shop, $this->waits);
         $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs);
+        $this->failures = new FailedUpdates($shop, $this->dependencies, $this->journal);
         $this->postponements = new Postponements($shop, $this->views, $state);
         if ($state->startedAt === null) {
             $state->startedAt = $shop->now();
@@ -69,12 +72,11 @@ final class ViewsPass
     public function run(BacklogLimits $limits, bool $followsCrash, string $death): Pass|bool
     {
         $startup = microtime(true) - $_SERVER['REQUEST_TIME_FLOAT'];
-        $interrupted = $this->views->queues[$this->journal->interruptedView() ?? ''] ?? null;
-        if ($interrupted !== null && $death !== '') {
-            $this->postponements->afterDeath($interrupted, $death, hasEndedRun: !$followsCrash);
+        $interrupted = $this->journal->interrupted;
+        if ($interrupted !== null) {
+            $this->abandon($interrupted, $death, $followsCrash);
         }
-        $wasInterrupted = $this->journal->recover($this->views, $this->dependencies->interrupted(...));
-        if ($wasInterrupted || $followsCrash) {
+        if ($interrupted !== null || $followsCrash) {
             return $this->recover();
         }
         $isNewMinute = $this->isNewMinute();
@@ -107,6 +109,23 @@ final class ViewsPass
         }
         $this->state->advanceTo($next);
         return new Pass($this->state->export(), $progressed, $next->delay($this->scheduled));
+    }
+
+    /** The view repeats the update in a later pass, and thereby registers its tags again. */
+    private function abandon(JournaledUpdate $update, string $death, bool $followsCrash): void
+    {
+        echo "$update->view: resuming an interrupted update\n";
+        $this->journal->removeLeftovers($update->view);
+        $queue = $this->views->queues[$update->view] ?? null;
+        if (!$queue?->log->exists()) {
+            $this->journal->add([]);
+            return;
+        }
+        $queue->repeatAfter($update->version);
+        $this->failures->afterFailure($queue, $update);
+        if ($death !== '') {
+            $this->postponements->afterDeath($queue, $death, hasEndedRun: !$followsCrash);
+        }
     }
 
     private function recover(): Pass
@@ -164,6 +183,7 @@ final class ViewsPass
             $this->dependencies,
             $slices,
             $this->journal,
+            $this->failures,
             $limits,
             $this->report
         );
