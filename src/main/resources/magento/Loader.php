@@ -9,13 +9,14 @@ namespace IndexerCoordinator\Cron;
 /**
  * Runs this package from the command line, so that nothing is installed in the shop. PhpPackage.java passes this class
  * to php -r, with the arguments FILE... -- [ARGUMENT]... Each FILE is a path, a line break and the file's source,
- * compressed and in Base64.
+ * compressed and in Base64. The classes before a file are its compression dictionary.
  *
  * The files are included through a stream wrapper, because an error in eval() would not name its file.
  */
 final class Loader
 {
     private const SCHEME = 'indexer-coordinator';
+    private const DICTIONARY_BYTES = 32768;
 
     /** @var array<string, string> by path */
     private static array $sources = [];
@@ -28,9 +29,14 @@ final class Loader
     public static function install(): void
     {
         [$program, $arguments] = [$_SERVER['argv'][0], array_slice($_SERVER['argv'], 1)];
+        $classes = '';
         while (($file = array_shift($arguments) ?? '--') !== '--') {
             [$path, $source] = explode("\n", $file, 2) + [1 => ''];
-            self::$sources[$path] = (string) gzuncompress(base64_decode($source));
+            $inflater = inflate_init(ZLIB_ENCODING_DEFLATE, ['dictionary' => $classes]);
+            self::$sources[$path] = (string) inflate_add($inflater, base64_decode($source), ZLIB_FINISH);
+            if (str_contains($path, '/')) {
+                $classes = substr($classes . self::$sources[$path], -self::DICTIONARY_BYTES);
+            }
         }
         $GLOBALS['argv'] = $_SERVER['argv'] = [$program, ...$arguments];
         $GLOBALS['argc'] = $_SERVER['argc'] = count($_SERVER['argv']);

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.plan;
 
+import java.util.zip.Deflater;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.host.JarText;
@@ -23,13 +24,11 @@ final class PhpPackage {
     static final String BOOTSTRAP = "app/bootstrap.php";
 
     private static final String FOLDER = "/magento/";
+    private static final int DICTIONARY_BYTES = 32_768;
     private static final Pattern COMMENT_OR_INDENT = Pattern.compile("(?m)^ *(?://.*|/\\*\\*(?s:.*?)\\*/)|^ +");
 
     private static final String LOADER = read("Loader.php").replaceFirst("^<\\?php", "");
-    private static final List<String> CLASSES = JarText.list(FOLDER).stream()
-            .filter(path -> path.contains("/") && path.endsWith(".php"))
-            .map(PhpPackage::argument)
-            .toList();
+    private static final List<String> CLASSES = classArguments();
 
     private PhpPackage() {}
 
@@ -42,21 +41,39 @@ final class PhpPackage {
         // The comment shows the script at the start of a process listing.
         String code = "/* %1$s */%2$sLoader::install(); require '%3$s'; Loader::run('%1$s');"
                 .formatted(script, LOADER, BOOTSTRAP);
-        List<String> words = new ArrayList<>(List.of("-r", code, "--", argument(script)));
+        List<String> words = new ArrayList<>(List.of("-r", code, "--", argument(script, read(script), "")));
         words.addAll(CLASSES);
         words.add("--");
         return List.copyOf(words);
     }
 
-    private static String argument(String path) {
-        return path + "\n" + compress(read(path));
+    /** The files are too short to compress well alone, so each uses those before it as its dictionary. */
+    private static List<String> classArguments() {
+        List<String> arguments = new ArrayList<>();
+        StringBuilder earlier = new StringBuilder();
+        for (String path : JarText.list(FOLDER)) {
+            if (path.contains("/") && path.endsWith(".php")) {
+                String source = read(path);
+                arguments.add(argument(path, source, earlier.toString()));
+                earlier.append(source);
+            }
+        }
+        return List.copyOf(arguments);
     }
 
-    private static String compress(String text) {
-        try (InputStream bytes = new DeflaterInputStream(new ByteArrayInputStream(text.getBytes(UTF_8)))) {
-            return Base64.getEncoder().encodeToString(bytes.readAllBytes());
+    private static String argument(String path, String source, String earlier) {
+        Deflater deflater = new Deflater();
+        byte[] dictionary = earlier.getBytes(UTF_8);
+        int length = Math.min(DICTIONARY_BYTES, dictionary.length);
+        if (length > 0) {
+            deflater.setDictionary(dictionary, dictionary.length - length, length);
+        }
+        try (InputStream bytes = new DeflaterInputStream(new ByteArrayInputStream(source.getBytes(UTF_8)), deflater)) {
+            return path + "\n" + Base64.getEncoder().encodeToString(bytes.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            deflater.end();
         }
     }
 
