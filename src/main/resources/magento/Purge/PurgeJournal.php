@@ -4,12 +4,13 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Purge;
 
+use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 /**
  * A write-ahead record of the view being updated and of the tags not yet purged. Magento keeps tags in memory only,
  * so without this record a killed process would leave stale pages behind. It also lets a pass purge only once, and
- * lets category tags wait for a later one.
+ * lets tags wait for a later one: those of categories for a minute, and all of them during a search outage.
  */
 final class PurgeJournal
 {
@@ -30,7 +31,7 @@ final class PurgeJournal
     private int $categoriesPurgedAt;
     private CachePurger $purger;
 
-    public function __construct(private Shop $shop)
+    public function __construct(private Shop $shop, private SearchOutage $outage, private PassReport $report)
     {
         $this->purger = new CachePurger($shop);
         $stored = $shop->database->flag(self::FLAG);
@@ -89,10 +90,26 @@ final class PurgeJournal
      */
     public function purge(bool $withCategories = false, bool $repeats = false): void
     {
+        if ($registered = $this->purger->take()) {
+            $this->add($registered);
+        }
         $unsent = array_slice($this->tags, $this->sent);
         $waiting = $this->waitingAmong($unsent, $withCategories);
+        $this->outage->refresh(hasDueTags: $unsent !== $waiting);
+        if ($this->outage->holdsPurges()) {
+            $this->report->markHeld();
+            printf("search: unavailable, so purges are held (tags: %d)\n", count($unsent));
+            return;
+        }
+        $listings = $this->outage->dueListings();
+        if ($listings) {
+            $waiting = [];
+        }
         $due = array_diff($unsent, $waiting);
-        $this->purger->purge($due);
+        $this->purger->purge([...$due, ...$listings]);
+        if ($listings) {
+            $this->outage->markListingsPurged();
+        }
         if (preg_grep(self::CATEGORY_TAG, $due)) {
             $this->categoriesPurgedAt = $this->shop->now();
         }

@@ -6,13 +6,14 @@ namespace IndexerCoordinator\Cron\Rebuild;
 
 use IndexerCoordinator\Cron\Catalog\Products;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
-use IndexerCoordinator\Cron\Purge\CachePurger;
+use IndexerCoordinator\Cron\Purge\RebuildPurges;
 use IndexerCoordinator\Cron\Repair\Repair;
 use IndexerCoordinator\Cron\Repair\RequiredRebuilds;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\Pass;
+use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Shop\StandardIndexers;
 use Magento\Framework\Indexer\Config\DependencyInfoProviderInterface;
@@ -22,12 +23,15 @@ use Throwable;
 /** Runs Magento's job for invalid indexes, limited to the indexers that the run's locks cover. */
 final class InvalidIndexes
 {
-    public function __construct(private Shop $shop)
+    private RebuildPurges $purges;
+
+    public function __construct(private Shop $shop, PassReport $report)
     {
+        $this->purges = new RebuildPurges($shop, $report);
     }
 
     /**
-     * Rebuilds at most one index, because Magento's job ends with a purge. Returns the next pass, or the run's success.
+     * Rebuilds at most one index, because each rebuild ends with a purge. Returns the next pass, or the run's success.
      *
      * @param list<string> $ids
      * @param array<string, bool> $results by indexer that an earlier pass has handled, whether that succeeded
@@ -48,7 +52,9 @@ final class InvalidIndexes
                 continue;
             }
             try {
-                $this->invalidateIfUnpurged($id);
+                if ($this->purges->hasLostTags($id)) {
+                    $this->shop->invalidate($id);
+                }
                 $isInvalid = $this->shop->indexer($id)->isInvalid();
                 if ($isInvalid && $isUsed) {
                     return new Pass($results, followsProgress: true);
@@ -60,19 +66,11 @@ final class InvalidIndexes
                 $results[$id] = true;
             } catch (Throwable $error) {
                 $this->shop->report($id, $error);
-                (new CachePurger($this->shop))->purge();
+                $this->purges->fail();
                 $results[$id] = false;
             }
         }
         return !in_array(false, $results, true);
-    }
-
-    /** Magento marks an index valid before it purges. After a crash in between, only a rebuild yields the tags. */
-    private function invalidateIfUnpurged(string $id): void
-    {
-        if ($this->shop->database->flag("unpurged_$id")) {
-            $this->shop->invalidate($id);
-        }
     }
 
     private function rebuild(string $id): void
@@ -82,14 +80,14 @@ final class InvalidIndexes
         if ($id === 'catalogsearch_fulltext') {
             (new RejectedProducts($this->shop))->forgetOverflow();
         }
-        $this->shop->database->setFlag("unpurged_$id", ['since' => $started]);
+        $this->purges->begin($id);
         RebuildCheckpoint::record($this->shop, [$id]);
         $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
         $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
         $rulePrices = $this->rememberRulePrices($id);
         $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
         $this->compareOrInvalidate(fn () => $rulePrices?->queueDifferences());
-        $this->shop->database->setFlag("unpurged_$id", []);
+        $this->purges->complete($id);
 
         $indexer = $this->shop->indexer($id);
         if ($indexer->isValid()) {

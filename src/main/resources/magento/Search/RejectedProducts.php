@@ -8,7 +8,7 @@ use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Shop;
 
-/** The products that the search engine has rejected permanently. Nodes report them (RejectedProducts.java). */
+/** The products that the search engine has rejected permanently. Nodes report them (SearchProblems.java). */
 final class RejectedProducts
 {
     private const FLAG = 'rejected';

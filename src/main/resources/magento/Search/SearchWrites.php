@@ -42,10 +42,15 @@ final class SearchWrites
         return Hooks::attempt('check of search writes', fn (): ?self => self::install($shop));
     }
 
-    private static function install(Shop $shop): ?self
+    public static function isStandardEngine(Shop $shop): bool
     {
         $engine = (string) $shop->objects->get(EngineResolverInterface::class)->getCurrentSearchEngine();
-        $adapter = preg_match(self::ENGINES, $engine) ? $shop->objects->get(SearchAdapter::class) : null;
+        return preg_match(self::ENGINES, $engine) === 1;
+    }
+
+    private static function install(Shop $shop): ?self
+    {
+        $adapter = self::isStandardEngine($shop) ? $shop->objects->get(SearchAdapter::class) : null;
         if (!$adapter instanceof SearchAdapter) {
             return null;
         }

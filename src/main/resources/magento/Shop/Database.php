@@ -149,6 +149,13 @@ final class Database
         }
     }
 
+    /** Deletes a record, unless another process has replaced it with one that lacks this text. */
+    public function deleteFlagContaining(string $name, string $text): void
+    {
+        $sql = 'DELETE FROM {flag} WHERE flag_code = ? AND INSTR(flag_data, ?)';
+        $this->execute($sql, [self::FLAG_PREFIX . $name, $text]);
+    }
+
     public function forbidWrites(): void
     {
         $this->resource->getConnection()->query('SET SESSION TRANSACTION READ ONLY');

@@ -51,11 +51,22 @@ final class PassReport
         }
     }
 
-    /** @param list<string> $behind the views whose followers must wait nevertheless */
+    /**
+     * Call this after the last purge of a scheduled run, which leaves no tag unless it is held.
+     *
+     * @param list<string> $behind the views whose followers must wait nevertheless
+     */
     public function markPurged(array $behind): void
     {
-        $this->results['purged'] = true;
+        $this->results['purged'] = !isset($this->results['held']);
         $this->results['behind'] = $behind;
+    }
+
+    /** @param list<string> $rebuilt the indexers whose rebuild in this pass awaits the held purge */
+    public function markHeld(array $rebuilt = []): void
+    {
+        $this->results['held'] = true;
+        $this->results['heldRebuilds'] = $rebuilt;
     }
 
     /** The run fails because a view kills PHP. */

@@ -211,6 +211,14 @@ final class Shop
         return implode(': ', array_unique($messages));
     }
 
+    /** The classes, messages and traces of an error and its causes, for matching. */
+    public static function fullText(Throwable $error): string
+    {
+        // A Throwable's string includes its causes. Magento_DataExporter collects them in a list.
+        $errors = [$error, ...(method_exists($error, 'getErrors') ? (array) $error->getErrors() : [])];
+        return implode("\n", array_filter($errors, fn (mixed $cause): bool => $cause instanceof Throwable));
+    }
+
     /** Prepares a message for a record. A record is JSON, and an error can quote binary data. */
     public static function printable(string $message, int $maxBytes): string
     {

@@ -119,6 +119,11 @@ final class Slices
         }
     }
 
+    public function hasIndexed(string $view): bool
+    {
+        return isset($this->indexed[$view]);
+    }
+
     /** @return array<string, ViewQueue> the views that this one awaits, and that leave due rows to a further slice */
     public function behindBefore(string $view): array
     {

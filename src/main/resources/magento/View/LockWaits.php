@@ -81,9 +81,6 @@ final class LockWaits
 
     private function matches(string $pattern, Throwable $error): bool
     {
-        // A Throwable's string includes the messages of its causes. Magento_DataExporter collects them in a list.
-        $errors = [$error, ...(method_exists($error, 'getErrors') ? (array) $error->getErrors() : [])];
-        $causes = array_filter($errors, fn (mixed $cause): bool => $cause instanceof Throwable);
-        return preg_match($pattern, $this->logged . implode("\n", $causes)) === 1;
+        return preg_match($pattern, $this->logged . Shop::fullText($error)) === 1;
     }
 }

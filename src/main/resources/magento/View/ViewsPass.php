@@ -10,6 +10,8 @@ use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Purge\JournaledUpdate;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
+use IndexerCoordinator\Cron\Purge\RebuildPurges;
+use IndexerCoordinator\Cron\Purge\SearchOutage;
 use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
@@ -36,6 +38,7 @@ final class ViewsPass
 
     private Views $views;
     private ViewDependencies $dependencies;
+    private SearchOutage $outage;
     private PurgeJournal $journal;
     private FailedUpdates $failures;
     private LockWaits $waits;
@@ -50,7 +53,8 @@ final class ViewsPass
         private bool $scheduled
     ) {
         $this->waits = new LockWaits($shop, $state);
-        $this->journal = new PurgeJournal($shop);
+        $this->outage = new SearchOutage($shop);
+        $this->journal = new PurgeJournal($shop, $this->outage, $report);
         $this->views = new Views($shop, SelectedViews::install($shop));
         $this->repairs = new OptionalRepairs($shop, $this->waits);
         $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs);
@@ -152,6 +156,7 @@ final class ViewsPass
         $this->postponements->beginMinute();
         $this->state->lockTimedOut = false;
         $this->step('shop report', (new ShopReport($this->shop))->publish(...));
+        $this->step('held purges', fn () => (new RebuildPurges($this->shop, $this->report))->moveTo($this->journal));
         $this->repairs->repeat($this->dependencies->repeatRepair(...));
         foreach ((new UnloggedChanges($this->shop, $this->views))->searches() as $name => $search) {
             $this->step($name, $search);
@@ -192,8 +197,18 @@ final class ViewsPass
             $this->attempt($updater, $slices->order, $queue);
         }
         $this->report->sendProgress();
+        if ($this->outage->isOpen() && $this->hasSearchRecovered($slices)) {
+            $this->outage->noteSuccessfulUpdate();
+        }
         $slices->order->publish(array_keys($queues));
         return $slices;
+    }
+
+    /** A rebuild or an earlier release may also have taken the rows whose update has failed. */
+    private function hasSearchRecovered(Slices $slices): bool
+    {
+        $search = $this->views->queues[Views::SEARCH] ?? null;
+        return $slices->hasIndexed(Views::SEARCH) || !$search?->log->exists() || !$search->hasUnprocessed();
     }
 
     /** @return array<string, ViewQueue> */
@@ -298,6 +313,9 @@ final class ViewsPass
             return;
         }
         $this->shop->report($queue->id, $error);
+        if ($queue->id === Views::SEARCH) {
+            $this->outage->noteFailedUpdate($error);
+        }
         if ($isFinalAttempt) {
             $this->postponements->afterFinalAttempt($queue, $error);
         } else {
@@ -313,7 +331,8 @@ final class ViewsPass
             echo "$step: error: failed earlier in this run: $message\n";
         }
         $lacksRepairs = $this->repairs->report();
+        $lacksSearch = $this->outage->reportOverdue();
         $hasOverdueViews = $this->postponements->reportOverdue($this->report);
-        return $this->state->failed || $lacksRepairs || $hasOverdueViews;
+        return $this->state->failed || $lacksRepairs || $lacksSearch || $hasOverdueViews;
     }
 }

@@ -18,10 +18,11 @@ import java.util.stream.Stream;
  * @param updated those of them whose followers must run after a purge
  * @param purged whether all cache tags are purged, including those of earlier runs
  * @param behind the views that are postponed or wait for others
+ * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}, because search is unavailable
  * @param error the fatal error of this pass, or of a view that the run has left out
  */
 record PassResults(
-        Optional<String> view, Set<String> changed, Set<String> updated, boolean purged, Set<String> behind, Optional<String> error) {
+        Optional<String> view, Set<String> changed, Set<String> updated, boolean purged, Set<String> behind, Set<String> heldRebuilds, Optional<String> error) {
     static final PassResults NONE = of(JsonObject.of());
 
     /** Empty if the text is damaged. */
@@ -41,17 +42,18 @@ record PassResults(
                 views.fieldNames().stream().filter(views::getBoolean).collect(Collectors.toSet()),
                 json.getBoolean("purged", false),
                 strings(json, "behind"),
+strings(json, "heldRebuilds"),
 Optional.ofNullable(json.getString("error")));
     }
 
     /** A pass that has not ended normally may have completed any update that it began, but no purge. */
     PassResults cutShort() {
-        return new PassResults(view, changed, changed, /* purged= */ false, behind, error);
+        return new PassResults(view, changed, changed, /* purged= */ false, behind, heldRebuilds, error);
     }
 
     PassResults followedBy(PassResults later) {
         return new PassResults(
-                later.view, union(changed, later.changed), union(updated, later.updated), later.purged, later.behind, later.error);
+                later.view, union(changed, later.changed), union(updated, later.updated), later.purged, later.behind, union(heldRebuilds, later.heldRebuilds), later.error);
     }
 
     private static Set<String> strings(JsonObject json, String field) {

@@ -55,7 +55,15 @@ final class RebuildTracker implements RunPlan {
 
     @Override
     public Future<IndexChanges> indexChanges() {
-        return result.map(Future::succeededFuture).orElseGet(() -> compare(/* succeeded= */ false));
+        return result.map(Future::succeededFuture).orElseGet(() -> compare(/* succeeded= */ false))
+                .compose(found -> plan.indexChanges().map(reported -> withoutUnpurged(found, reported.updated())));
+    }
+
+    /** {@code index_cron} takes over a held purge, and then starts the dependent jobs. */
+    private static IndexChanges withoutUnpurged(IndexChanges found, Set<String> unpurged) {
+        Set<String> rebuilt = new HashSet<>(found.rebuilt());
+        rebuilt.removeAll(unpurged);
+        return new IndexChanges(found.changed(), rebuilt, Set.of(), Set.of());
     }
 
     /** Reads the table while the lease is still being renewed. */

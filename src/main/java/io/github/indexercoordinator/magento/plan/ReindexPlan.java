@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.magento.plan;
 
+import java.util.concurrent.ConcurrentSkipListSet;
+import io.github.indexercoordinator.indexer.IndexChanges;
 import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunResult;
@@ -43,6 +45,8 @@ final class ReindexPlan implements RunPlan {
     private final Optional<List<String>> cronInterpreter;
     private final InstantSource clock;
     private final RandomGenerator random;
+
+    private final Set<String> heldRebuilds = new ConcurrentSkipListSet<>();
 
     private volatile ReindexCommand command;
     private volatile OutputSigns signs = new OutputSigns();
@@ -223,8 +227,15 @@ final class ReindexPlan implements RunPlan {
         });
     }
 
+    /** An index whose purge is held counts as updated, so that its dependent jobs wait. */
+    @Override
+    public Future<IndexChanges> indexChanges() {
+        return Future.succeededFuture(new IndexChanges(Set.of(), Set.of(), heldRebuilds, Set.of()));
+    }
+
     private Future<Next> passEnded(int exitCode) {
         return passes.ended(exitCode, words())
+.andThen(ended -> heldRebuilds.addAll(passes.results().heldRebuilds()))
                 .compose(found -> found.map(this::afterPass)
                         .map(Future::succeededFuture)
                         .orElseGet(() -> cronJobEnded(exitCode)));

@@ -68,9 +68,10 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
                 .orElse(jobs.configuration().indexers().keySet());
         List<Future<List<Problem>>> found = new ArrayList<>();
         found.add(Future.succeededFuture(report.map(this::missingJobs).orElse(List.of())));
-        database.filter(shop -> jobs.indexCron().isPresent())
-                .map(RejectedProducts::read)
-                .ifPresent(found::add);
+        jobs.indexCron().ifPresent(job -> {
+            found.add(SearchProblems.rejectedProducts(database.orElseThrow()));
+            found.add(SearchProblems.outage(database.orElseThrow(), job.id(), now));
+        });
         for (String id : new TreeSet<>(enabled)) {
             IndexerState indexer = indexers.getOrDefault(id, IndexerState.UNKNOWN);
             IndexerState mark = indexer.working() ? indexer : views.getOrDefault(id, IndexerState.UNKNOWN);

@@ -1,0 +1,84 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Purge;
+
+use IndexerCoordinator\Cron\Shop\PassReport;
+use IndexerCoordinator\Cron\Shop\Shop;
+
+/**
+ * Makes sure that each rebuild is purged. A rebuild does not hold index_cron's lock, so it cannot write the journal.
+ * During a search outage, it leaves its tags in its own record, and index_cron moves them to the journal. An earlier
+ * release takes that record for an interrupted rebuild, and repeats it.
+ */
+final class RebuildPurges
+{
+    private const FLAG = 'unpurged_';
+
+    private CachePurger $purger;
+
+    public function __construct(private Shop $shop, private PassReport $report)
+    {
+        $this->purger = new CachePurger($shop);
+    }
+
+    /** Magento marks an index valid before the purge. After a crash in between, only a rebuild yields the tags. */
+    public function hasLostTags(string $indexer): bool
+    {
+        $record = $this->shop->database->flag(self::FLAG . $indexer);
+        return $record && !isset($record['tags']);
+    }
+
+    public function begin(string $indexer): void
+    {
+        $this->shop->database->setFlag(self::FLAG . $indexer, ['since' => time()]);
+        $this->purger->defer();
+    }
+
+    public function complete(string $indexer): void
+    {
+        $held = $this->purgeUnlessSearchIsDown();
+        $record = [];
+        if ($held) {
+            $record = ['id' => bin2hex(random_bytes(8)), 'tags' => CachePurger::compact($held)];
+            $this->report->markHeld(rebuilt: $this->shop->sharingIndex($indexer));
+            echo "$indexer: its purge is left to index_cron, because search is unavailable\n";
+        }
+        $this->shop->database->setFlag(self::FLAG . $indexer, $record);
+    }
+
+    /** A failed rebuild is repeated, and then yields its tags again. */
+    public function fail(): void
+    {
+        $this->purgeUnlessSearchIsDown();
+    }
+
+    public function moveTo(PurgeJournal $journal): void
+    {
+        foreach ($this->shop->database->flagsStartingWith(self::FLAG) as $indexer => $record) {
+            if (!isset($record['tags'])) {
+                continue;
+            }
+            $journal->add($record['tags']);
+            // The followers of these indexes now wait for the journal's purge.
+            foreach ($this->shop->sharingIndex($indexer) as $id) {
+                $this->report->markUpdated($this->shop->indexers()[$id]['view_id'] ?? $id);
+            }
+            $this->report->sendProgress();
+            // The next rebuild may have begun.
+            $this->shop->database->deleteFlagContaining(self::FLAG . $indexer, $record['id']);
+        }
+    }
+
+    /** @return list<string> the tags that were not purged */
+    private function purgeUnlessSearchIsDown(): array
+    {
+        $tags = $this->purger->take();
+        if ($tags && !(new SearchOutage($this->shop))->isAvailable()) {
+            return $tags;
+        }
+        $this->purger->purge($tags);
+        return [];
+    }
+}

@@ -1,0 +1,265 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What visitors see through the page cache, while search or a view fails and afterwards. */
+@Tag("slow")
+final class CachedPagesIT extends PhpScriptFixture {
+    private static final Map<String, Object> BEFORE =
+            Map.of("category", "1:10 2:20 3:30", "search", "1:10 2:20 3:30", "product", "2:20");
+    private static final String HELD = "purges are held";
+    private static final String UNCHANGED_LISTING = "cat_c_p_4";
+
+    @BeforeEach
+    void addPages() throws Exception {
+        shop.set("walker", "standard");
+        shop.addStorefront();
+        shop.addPages();
+        continueAt(0);
+    }
+
+    private void changePrice(int product, int price) throws Exception {
+        sql("UPDATE m2_catalog_product_entity SET price = %d WHERE entity_id = %d".formatted(price, product));
+        shop.change(PRICE, product);
+    }
+
+    private void assertCurrent(String category) throws Exception {
+        assertThat(shop.cachedPages()).isEqualTo(shop.uncachedPages()).containsEntry("category", category);
+    }
+
+    @Test
+    void listingsSurviveASearchOutageWhileIndexingContinues() throws Exception {
+        shop.set("search", "down");
+        sellOut(1);
+        changePrice(2, 35);
+
+        String output = watchRun() + scheduledRun();
+
+        assertThat(shop.cachedPages()).isEqualTo(BEFORE);
+        assertThat(shop.uncachedPages()).containsEntry("category", "").containsEntry("product", "2:35");
+        assertThat(output).contains(HELD);
+
+        shop.set("search", "");
+        scheduledRun();
+        assertCurrent("3:30 2:35 4:40");
+    }
+
+    @Test
+    void watchRunMayEndTheHoldBeforeSearchHasCaughtUp() throws Exception {
+        shop.set("search", "down");
+        sellOut(1);
+        watchRun();
+
+        shop.set("search", "");
+        watchRun();
+        assertCurrent("2:20 3:30");
+
+        scheduledRun();
+        assertCurrent("2:20 3:30 4:40");
+    }
+
+    @Test
+    void categoryTagsThatFallDueDuringAnOutageAreHeld() throws Exception {
+        changePrice(9, 95);
+        watchRun();
+        changePrice(8, 5);
+        watchRun();
+        shop.set("search", "down");
+        continueAt(60);
+
+        scheduledRun();
+        assertThat(shop.cachedPages()).isEqualTo(BEFORE);
+
+        shop.set("search", "");
+        scheduledRun();
+        assertCurrent("8:5 1:10 2:20");
+    }
+
+    @Test
+    void listingsThatWereCachedEmptyArePurgedOnceAfterTheOutage() throws Exception {
+        shop.set("search", "down");
+        shop.set("page-cache", "");
+        assertThat(shop.cachedPages()).containsEntry("search", "");
+        shop.change(SEARCH, 150);
+        watchRun();
+
+        shop.set("search", "");
+        scheduledRun();
+        scheduledRun();
+
+        assertThat(shop.cachedPages()).isEqualTo(BEFORE);
+        assertThat(purged()).containsOnlyOnce("cat_c_p_2", "cat_c_p_3", UNCHANGED_LISTING);
+    }
+
+    @Test
+    void purgesResumeAfterTenMinutesAndTheRunFails() throws Exception {
+        shop.set("search", "down");
+        shop.change(GRID, 1);
+        scheduledRun();
+        continueAt(599);
+        scheduledRun();
+        assertThat(purged()).isEmpty();
+
+        continueAt(600);
+        assertThat(run(1, PhpScript.UPDATE_VIEWS)).contains("search: error: unavailable for 10 min");
+        assertThat(purged()).containsExactly("grid_1");
+
+        shop.set("search", "");
+        scheduledRun();
+        assertThat(purged()).contains(UNCHANGED_LISTING);
+    }
+
+    @Test
+    void flappingEngineDelaysThePurgeOfAllListings() throws Exception {
+        for (int outage = 0; outage < 3; outage++) {
+            shop.set("search", "down");
+            shop.change(GRID, outage);
+            watchRun();
+            shop.set("search", "");
+            watchRun();
+        }
+        assertThat(purged()).containsOnlyOnce(UNCHANGED_LISTING, "grid_0", "grid_1", "grid_2");
+
+        continueAt(599);
+        scheduledRun();
+        assertThat(purged()).isEmpty();
+        continueAt(600);
+        scheduledRun();
+        scheduledRun();
+        assertThat(purged()).containsOnlyOnce(UNCHANGED_LISTING);
+    }
+
+    @Test
+    void killedPurgeOfAllListingsIsRepeated() throws Exception {
+        shop.set("search", "down");
+        shop.change(GRID, 1);
+        watchRun();
+        shop.set("search", "");
+        shop.set("fault-purge", "kill");
+
+        survivingRun(0);
+
+        assertThat(purged()).contains("grid_1", UNCHANGED_LISTING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, true", "503, true", "404, false", "403, false"})
+    void onlyAServerErrorHoldsPurges(String status, boolean held) throws Exception {
+        shop.set("search-status", status);
+        shop.change(GRID, 1);
+
+        watchRun();
+
+        assertThat(purged()).hasSize(held ? 0 : 1);
+    }
+
+    @Test
+    void searchIsQueriedOncePerPurge() throws Exception {
+        scheduledRun();
+        changePrice(1, 11);
+        scheduledRun();
+
+        assertThat(shop.trace()).containsOnlyOnce("search query").containsSubsequence("search query", "PURGE");
+    }
+
+    @Test
+    void engineThatCannotBeQueriedIsJudgedByItsUpdates() throws Exception {
+        shop.set("engine", "elasticsuite");
+        shop.set("fault-before-" + SEARCH, "always-unreachable");
+        sellOut(1);
+        watchRun();
+        shop.set("fault-before-" + SEARCH, "");
+        watchRun();
+        assertThat(purged()).isEmpty();
+
+        scheduledRun();
+
+        assertCurrent("2:20 3:30 4:40");
+        assertThat(purged()).contains(UNCHANGED_LISTING);
+        assertThat(shop.trace()).doesNotContain("search query");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"logged-timeout", "always-throw"})
+    void otherFailuresOfSuchAnEngineHoldNothing(String fault) throws Exception {
+        shop.set("engine", "elasticsuite");
+        shop.set("fault-before-" + SEARCH, fault);
+        changePrice(2, 21);
+
+        assertThat(watchRun()).contains("postponed");
+
+        assertCurrent("1:10 2:21 3:30");
+    }
+
+    @Test
+    void blockedWritesHoldNothingAndLeaveNoGapInAListing() throws Exception {
+        shop.set("search", "403 cluster_block_exception");
+        sellOut(1);
+        assertThat(scheduledRun()).contains("cluster_block_exception");
+        assertCurrent("2:20 3:30");
+
+        shop.set("search", "");
+        scheduledRun();
+
+        assertCurrent("2:20 3:30 4:40");
+        assertThat(purged()).doesNotContain(UNCHANGED_LISTING);
+    }
+
+    @Test
+    void changeThatArrivesWhileSearchIsPostponedReordersTheResults() throws Exception {
+        shop.set("fault-before-" + SEARCH, "always-throw");
+        shop.change(SEARCH, 150);
+        watchRun();
+        changePrice(2, 35);
+        watchRun();
+
+        shop.set("fault-before-" + SEARCH, "");
+        scheduledRun();
+
+        assertCurrent("1:10 3:30 2:35");
+    }
+
+    @Test
+    void purgeOfARebuildIsHeldToo() throws Exception {
+        shop.set("search", "down");
+        shop.set("tag-of-rebuilds", "cat_p");
+        shop.setStatus(PRICE, "invalid");
+        shop.setStatus(SEARCH, "invalid");
+        run(1, PhpScript.REINDEX_INVALID, PRICE, SEARCH);
+        run(1, PhpScript.REINDEX_INVALID, PRICE, SEARCH);
+        scheduledRun();
+        assertThat(shop.cachedPages()).isEqualTo(BEFORE);
+
+        shop.set("search", "");
+        scheduledRun();
+        scheduledRun();
+
+        assertThat(shop.trace()).containsOnlyOnce("rebuild " + PRICE, "purge all_" + PRICE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"always-throw, 0", "always-memory, 1", "always-kill, 1", "kill, 0"})
+    void failingViewBeforeTheCatalogLeavesNoPageStale(String fault, int exitCode) throws Exception {
+        shop.addExtension();
+        shop.set("extension", "first");
+        shop.set("fault-feed_view", fault);
+        shop.change("feed_view", 150);
+        sellOut(1);
+        changePrice(2, 35);
+
+        survivingRun(exitCode);
+
+        assertThat(indexed("feed_view")).hasSizeGreaterThan(1);
+        assertCurrent("3:30 2:35 4:40");
+    }
+}
