@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento;
 
+import io.github.indexercoordinator.magento.watch.IndexGroupWatch;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Redactor;
@@ -63,9 +64,6 @@ public final class MagentoModule {
 
     /** The tested editions and versions, for messages. */
     public static final String TESTED = "Magento Open Source " + String.join(", ", ShopVersion.TESTED);
-
-    /** Long enough for two rounds of Magento's cron on a slow server. */
-    private static final Duration RECENT_CRON = Duration.ofMinutes(5);
 
     private final Vertx vertx;
     private final Supplier<Configuration> configuration;
@@ -232,8 +230,8 @@ public final class MagentoModule {
 
     /** Whether Magento's own cron has recently run its index jobs. False without a database. */
     public Future<Boolean> cronStillIndexes() {
-        Instant since = clock.instant().minus(RECENT_CRON);
-        return database.map(shop -> new StatesInDatabase(shop).cronSince(since).map(cron -> cron.begun() > 0))
+        Instant since = clock.instant().minus(IndexGroupWatch.RECENT);
+        return database.map(shop -> new StatesInDatabase(shop).hasCronIndexedSince(since).otherwise(false))
                 .orElseGet(() -> Future.succeededFuture(false));
     }
 
@@ -272,12 +270,12 @@ public final class MagentoModule {
                         .map(decisions -> decisions.get(0));
         ShopMonitor monitor = new ShopMonitor(this::jobs, database, triggers, fleetProblems, clock);
         for (ProblemKind kind : List.of(
-                ProblemKind.MAGENTO_SETUP,
                 ProblemKind.INDEX_INVALID,
                 ProblemKind.VIEW_STUCK,
                 ProblemKind.SEARCH_REJECTED)) {
             problems.register(kind, () -> monitor.problems().map(found -> ofKind(kind, found)));
         }
+        problems.register(ProblemKind.MAGENTO_SETUP, monitor::setupProblems);
         CronMonitor cron = new CronMonitor(
                 configuration, database, stores.records(), stores.operations()::status, redactor::redact);
         problems.register(ProblemKind.MAGENTO_CRON, cron::faults);

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.e2e;
 
+import java.time.Instant;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,10 +35,12 @@ final class IndexCronIT {
     private static final String PRICE = "catalog_product_price";
     private static final String CRON = "index_cron";
     private static final String WARMER = "  warm: { command: [sh, -c, 'echo warm >> var/trace'], after: ['index:%s'] }";
+    private static final String PRICE_FOLLOWER = WARMER.replace("warm", "export").formatted(PRICE);
 
     private final RedisProcess redis = new RedisProcess();
     private final List<Node> nodes = new ArrayList<>();
     private String cronSettings = "";
+    private String watch = "1s";
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private PhpShop shop;
@@ -63,14 +66,14 @@ final class IndexCronIT {
         node: %s
         http: { port: 0, token: not-a-secret }
         redis: { uris: ["%s"] }
-        magento: { root: ., indexCron: true, watch: 1s }
+        magento: { root: ., indexCron: true, watch: %s }
         indexers:
           index_cron: { schedule: "0 0 29 2 *"%s }
           catalog_product_price: { group: catalog }
           cataloginventory_stock: { group: catalog }
           customer_grid: {}
         %s
-        """.formatted(name, redis.uri(), cronSettings, more));
+        """.formatted(name, redis.uri(), watch, cronSettings, more));
     }
 
     @CanIgnoreReturnValue
@@ -472,5 +475,100 @@ final class IndexCronIT {
                 "the product is reported",
                 () -> node.http("GET", "/api/status").body().contains("search-rejected"));
         assertThat(node.http("GET", "/api/status").body()).contains("rejected them: sku-1 (mapper_parsing_exception");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "2>&1 | cat >>var/log"})
+    void viewThatExhaustsMemoryIsNamedAndTheOtherViewsAreFollowed(String redirection) throws Exception {
+        useWrapper(redirection);
+        watch = "0s";
+        shop.set("fault-" + PRICE, "always-memory");
+        shop.change(PRICE, 1);
+        shop.change("grid_view", 7);
+        Node node = start("web1", WARMER.formatted("customer_grid") + "\n" + PRICE_FOLLOWER);
+
+        JsonObject released = runCron(node, "first");
+
+        assertThat(released.getString("detail")).isEqualTo("php-died");
+        assertThat(released.getJsonArray("indexes")).containsExactly(PRICE, "customer_grid");
+        awaitTrace("warm");
+        awaitProblem(node, "failing", "PHP died while updating " + PRICE + ": Allowed memory size");
+
+        shop.set("fault-" + PRICE, "");
+        assertThat(runCron(node, "second").getString("outcome")).isEqualTo("succeeded");
+        awaitTrace("export");
+        assertThat(shop.trace()).containsOnlyOnce("export").containsSubsequence("purge cat_p_1", "export");
+    }
+
+    /** Over a socket, a kill ends the run, and its lock must expire. */
+    @Test
+    void killsThatEndTheirRunsAreCountedToo() throws Exception {
+        watch = "0s";
+        cronSettings = ", ttl: 15s, heartbeat: 2s, killGrace: 1s";
+        shop.set("fault-" + PRICE, "always-kill");
+        shop.change(PRICE, 1);
+        shop.change("grid_view", 7);
+        Node node = start("web1", WARMER.formatted("customer_grid"));
+
+        assertThat(runCron(node, "first").getInteger("exitCode")).isEqualTo(137);
+        assertThat(runCron(node, "second").getInteger("exitCode")).isEqualTo(137);
+        assertThat(runCron(node, "third").getInteger("exitCode")).isEqualTo(1);
+
+        awaitTrace("warm");
+        awaitProblem(node, "failing", "PHP died while updating " + PRICE + ": killed by signal 9");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followerWaitsForHeldPurgesAndALongOutageIsAProblem(boolean rebuilds) throws Exception {
+        watch = "0s";
+        shop.addStorefront();
+        shop.set("search", "down");
+        shop.set("time", Long.toString(Instant.now().getEpochSecond() - 360));
+        if (rebuilds) {
+            shop.setStatus("customer_grid", "invalid");
+        } else {
+            shop.change("grid_view", 7);
+        }
+        Node node = start("web1", WARMER.formatted("customer_grid"));
+        if (rebuilds) {
+            assertThat(node.events().first("released", "customer_grid").getString("outcome")).isEqualTo("succeeded");
+        }
+
+        assertThat(runCron(node, "first").getString("outcome")).isEqualTo("succeeded");
+        awaitProblem(node, "view-stuck", "search engine is unavailable");
+        assertThat(shop.trace()).doesNotContain("PURGE", "warm");
+
+        shop.set("search", "");
+        node.request(CRON, "second");
+        awaitTrace("warm");
+        assertThat(shop.trace()).containsSubsequence("PURGE", "warm");
+    }
+
+    @Test
+    void cronThatRunsTheIndexGroupAgainIsAProblem() throws Exception {
+        Node node = start("web1", "  catalogrule_rule: {}");
+        shop.database().tell("""
+                INSERT INTO m2_cron_schedule (job_code, status, executed_at)
+                VALUES ('indexer_update_all_views', 'success', NOW() + INTERVAL 1 SECOND)""");
+        node.request(CRON, "minute");
+
+        awaitProblem(node, "magento-setup", "cron runs the index group");
+    }
+
+    private static JsonObject runCron(Node node, String triggerId) throws Exception {
+        int earlier = node.events().of("released", CRON).size();
+        node.request(CRON, triggerId);
+        eventually("the run ends", () -> node.events().of("released", CRON).size() > earlier);
+        return node.events().of("released", CRON).get(earlier);
+    }
+
+    private static void awaitProblem(Node node, String kind, String text) throws Exception {
+        eventually(
+                kind + " names " + text,
+                () -> new JsonObject(node.http("GET", "/api/status").body()).getJsonArray("problems").stream()
+                        .map(JsonObject.class::cast)
+                        .anyMatch(problem -> problem.getString("kind").equals(kind)
+                                && problem.getString("summary").contains(text)));
     }
 }

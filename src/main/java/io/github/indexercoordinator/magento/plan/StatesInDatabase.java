@@ -136,22 +136,32 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
 
     @Override
     public Future<CronJobs> cronSince(Instant moment) {
+        return readCron(moment, "LIKE 'indexer\\_%'").otherwise(cause -> {
+            LOG.warn("cannot read cron_schedule; cron:run is judged by its exit code: {}", cause.getMessage());
+            return CronJobs.UNKNOWN;
+        });
+    }
+
+    /** Whether Magento's cron has started the {@code index} group since then. Fails if the table is unreadable. */
+    public Future<Boolean> hasCronIndexedSince(Instant moment) {
+        // An extension may have a job with a similar name in a different group.
+        List<String> jobs = List.of("indexer_reindex_all_invalid", "indexer_update_all_views", "indexer_clean_all_changelogs");
+        return readCron(moment, "IN (" + quoted(jobs) + ")").map(cron -> cron.begun() > 0);
+    }
+
+    private Future<CronJobs> readCron(Instant moment, String jobCondition) {
         String since = "FROM_UNIXTIME(" + moment.getEpochSecond() + ")";
         return database.ask("""
                         SELECT COALESCE(SUM(executed_at >= %1$s), 0) AS begun,
                           COALESCE(SUM(status = 'pending' AND scheduled_at <= %1$s), 0) AS due,
                           COALESCE(SUM(status = 'error' AND executed_at >= %1$s), 0) AS failed,
                           LEFT(COALESCE(MAX(IF(status = 'error' AND executed_at >= %1$s, messages, '')), ''), 300) AS error
-                        FROM %2$s WHERE job_code LIKE 'indexer\\_%%'
-                        """.formatted(since, database.table("cron_schedule")))
+                        FROM %2$s WHERE job_code %3$s
+                        """.formatted(since, database.table("cron_schedule"), jobCondition))
                 .map(rows -> {
                     Row row = rows.iterator().next();
                     return new CronJobs(
                             row.getLong("begun"), row.getLong("due"), row.getLong("failed") > 0, text(row, "error"));
-                })
-                .otherwise(silent -> {
-                    LOG.warn("cannot read cron_schedule; cron:run is judged by its exit code: {}", silent.getMessage());
-                    return CronJobs.UNKNOWN;
                 });
     }
 

@@ -50,6 +50,8 @@ public final class ShopMonitor extends VerticleBase {
     private final Supplier<List<Problem>> fleetProblems;
     private final InstantSource clock;
     private final DiscoverySchedule discovery = new DiscoverySchedule();
+    private final IndexGroupWatch indexGroup;
+    private volatile Optional<List<Problem>> indexGroupProblems = Optional.empty();
     private volatile String triggeredMinute = "";
     private volatile Optional<List<Problem>> problems = Optional.empty();
 
@@ -65,11 +67,21 @@ public final class ShopMonitor extends VerticleBase {
         this.triggers = triggers;
         this.fleetProblems = fleetProblems;
         this.clock = clock;
+        indexGroup = new IndexGroupWatch(
+                since -> database.map(shop -> new StatesInDatabase(shop).hasCronIndexedSince(since))
+                        .orElseGet(() -> Future.succeededFuture(false)),
+                clock.instant());
     }
 
     /** The problems that the last poll found; empty if it failed. May be called from any thread. */
     public Optional<List<Problem>> problems() {
         return problems;
+    }
+
+    /** The same for {@code magento-setup}. Its causes share one subject, so a critical one takes precedence. */
+    public Optional<List<Problem>> setupProblems() {
+        return problems.map(found -> found.stream().filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP)).toList())
+                .flatMap(critical -> critical.isEmpty() ? indexGroupProblems : Optional.of(critical));
     }
 
     @Override
@@ -97,6 +109,8 @@ public final class ShopMonitor extends VerticleBase {
     private void poll() {
         ShopJobs current = jobs.get();
         followReport(current);
+        indexGroup.poll(current.indexCron().map(IndexerSettings::id), clock.instant())
+                .onSuccess(found -> indexGroupProblems = found);
         triggerInvalid(current)
                 .compose(done -> confirmRepairs(current))
                 .onFailure(cause -> LOG.debug("cannot check for invalid indexes", cause))
