@@ -8,13 +8,13 @@ namespace IndexerCoordinator\Cron\Slice;
 enum PassKind
 {
     /** Updates all views that are not postponed, or takes one slice of their backlog. */
-    case Regular;
+    case REGULAR;
     /** The same, after a view has failed. */
-    case Retry;
+    case RETRY;
     /** Updates the postponed views and their dependents. They come last, so that no other view waits for them. */
-    case Postponed;
+    case POSTPONED;
     /** The same, after one of them has failed. */
-    case PostponedRetry;
+    case POSTPONED_RETRY;
     /** Cleans up after an interrupted pass, and purges. It updates no view, because that view may kill PHP again. */
-    case Recovery;
+    case RECOVERY;
 }

@@ -12,7 +12,7 @@ final class PassPlan
      * @param list<string> $views the views of a pass for postponed views
      */
     public function __construct(
-        public readonly PassKind $kind = PassKind::Regular,
+        public readonly PassKind $kind = PassKind::REGULAR,
         public readonly int $failures = 0,
         public readonly array $views = []
     ) {
@@ -27,23 +27,23 @@ final class PassPlan
      */
     public function next(bool $needsRetry = false, array $resumable = [], bool $hasBacklog = false): ?self
     {
-        if ($this->kind === PassKind::Recovery && $this->failures > 0) {
-            return new self(PassKind::Retry, $this->failures);
+        if ($this->kind === PassKind::RECOVERY && $this->failures > 0) {
+            return new self(PassKind::RETRY, $this->failures);
         }
-        if ($this->kind === PassKind::Recovery) {
-            return new self(PassKind::Regular);
+        if ($this->kind === PassKind::RECOVERY) {
+            return new self(PassKind::REGULAR);
         }
         if ($needsRetry && $this->isForPostponedViews()) {
-            return new self(PassKind::PostponedRetry, $this->failures + 1, $this->views);
+            return new self(PassKind::POSTPONED_RETRY, $this->failures + 1, $this->views);
         }
         if ($needsRetry) {
-            return new self(PassKind::Retry, $this->failures + 1);
+            return new self(PassKind::RETRY, $this->failures + 1);
         }
         if ($resumable) {
-            return new self(PassKind::Postponed, views: $resumable);
+            return new self(PassKind::POSTPONED, views: $resumable);
         }
         if ($hasBacklog) {
-            return new self(PassKind::Regular);
+            return new self(PassKind::REGULAR);
         }
         return null;
     }
@@ -51,18 +51,18 @@ final class PassPlan
     /** The plan that replaces this one if the previous pass was interrupted. */
     public function asRecovery(): self
     {
-        return new self(PassKind::Recovery, $this->failures);
+        return new self(PassKind::RECOVERY, $this->failures);
     }
 
     public function isForPostponedViews(): bool
     {
-        return $this->kind === PassKind::Postponed || $this->kind === PassKind::PostponedRetry;
+        return $this->kind === PassKind::POSTPONED || $this->kind === PassKind::POSTPONED_RETRY;
     }
 
     /** Whether this pass may write the same products as the one before it. */
     public function revisitsProducts(): bool
     {
-        return $this->kind !== PassKind::Regular;
+        return $this->kind !== PassKind::REGULAR;
     }
 
     /** Whether a view that fails in this pass is postponed. */

@@ -143,7 +143,7 @@ final class ViewsPass
     /** Whether this run has kept a scheduled run out, whose work it must then do. */
     private function isNewMinute(): bool
     {
-        if ($this->state->plan->kind !== PassKind::Regular || $this->state->scheduledAt === null) {
+        if ($this->state->plan->kind !== PassKind::REGULAR || $this->state->scheduledAt === null) {
             return false;
         }
         return $this->shop->now() - $this->state->scheduledAt >= self::SCHEDULE_INTERVAL;

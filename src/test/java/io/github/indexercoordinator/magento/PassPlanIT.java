@@ -24,16 +24,16 @@ final class PassPlanIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             scheduled | done                         | end
-            scheduled | backlog backlog done         | Regular Regular end
-            scheduled | failed failed done           | Retry Retry! end
-            watch     | failed done                  | Retry! end
-            scheduled | failed backlog failed        | Retry Regular Retry
-            scheduled | failed+postponed+backlog     | Retry
-            scheduled | postponed+backlog backlog    | Postponed[price] Regular
-            scheduled | failed failed postponed      | Retry Retry! Postponed[price]
-            scheduled | postponed failed failed done | Postponed[price] PostponedRetry[price] PostponedRetry[price]! end
-            scheduled | postponed killed done        | Postponed[price] Regular end
-            scheduled | failed killed failed         | Retry Retry Retry!
+            scheduled | backlog backlog done         | REGULAR REGULAR end
+            scheduled | failed failed done           | RETRY RETRY! end
+            watch     | failed done                  | RETRY! end
+            scheduled | failed backlog failed        | RETRY REGULAR RETRY
+            scheduled | failed+postponed+backlog     | RETRY
+            scheduled | postponed+backlog backlog    | POSTPONED[price] REGULAR
+            scheduled | failed failed postponed      | RETRY RETRY! POSTPONED[price]
+            scheduled | postponed failed failed done | POSTPONED[price] POSTPONED_RETRY[price] POSTPONED_RETRY[price]! end
+            scheduled | postponed killed done        | POSTPONED[price] REGULAR end
+            scheduled | failed killed failed         | RETRY RETRY RETRY!
             """)
     void retryPrecedesPostponedViewsWhichPrecedeTheNextSlice(String run, String results, String passes)
             throws Exception {
