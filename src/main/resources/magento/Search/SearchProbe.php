@@ -24,6 +24,8 @@ final class SearchProbe
         . '|CouldNot(ConnectTo|Resolve)Host|OperationTimeoutException|UnreachableException|Could not ping search'
         . '|Connection (refused|reset|timed out)|(Could not|Couldn\'t|Failed to) (connect|resolve)'
         . '|search engine does not answer/i';
+    /** OpenSearch's library drops the status of a 5xx, and fails to parse the error pages of some proxies. */
+    private const SERVER_ERROR = '/(ServerErrorResponse|Json\w*)Exception$/';
     private const OTHER_SERVER = '/SQLSTATE|RedisException/i';
 
     public function __construct(private Shop $shop)
@@ -63,11 +65,11 @@ final class SearchProbe
             $client->query($query);
             return true;
         } catch (Throwable $error) {
-            $status = (int) $error->getCode();
+            $status = method_exists($error, 'getStatusCode') ? $error->getStatusCode() : (int) $error->getCode();
             if ($status >= 400 && $status <= 599) {
                 return $status < 500;
             }
-            if (self::isConnectionError($error)) {
+            if (preg_match(self::SERVER_ERROR, $error::class) || self::isConnectionError($error)) {
                 return false;
             }
             throw $error;

@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace Magento\OpenSearch\Model;
 
+use IndexerCoordinator\Fake\ServerErrorResponseException;
 use IndexerCoordinator\Fake\Storage;
 use IndexerCoordinator\Fake\Stub;
 use RuntimeException;
@@ -22,6 +23,9 @@ class SearchClient
         Storage::trace('search query');
         if (!$this->ping()) {
             throw new RuntimeException('No alive nodes found in your cluster');
+        }
+        if (Storage::setting('search-status') === 'omitted') {
+            throw new ServerErrorResponseException('all shards failed');
         }
         if (Storage::setting('search-status') !== '') {
             throw new RuntimeException('injected', (int) Storage::setting('search-status'));

@@ -153,7 +153,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"500, true", "503, true", "404, false", "403, false"})
+    @CsvSource({"500, true", "503, true", "omitted, true", "404, false", "403, false"})
     void onlyAServerErrorHoldsPurges(String status, boolean held) throws Exception {
         shop.set("search-status", status);
         shop.change(GRID, 1);
