@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.compatibility;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +53,11 @@ final class MagentoBacklogIT {
         "V0_6, false, catalog_product_price",
         "V0_6, false, after-catalog_product_price",
         "V0_6, false, after-catalogsearch_fulltext",
-        "V0_6, false, purge"
+        "V0_6, false, purge",
+"V0_7, true, after-catalog_product_price",
+"V0_7, true, purge",
+"V0_7, false, after-catalog_product_price",
+"V0_7, false, purge"
     })
     void otherVersionTakesOverAfterAKill(Release release, boolean downgrade, String point) throws Exception {
         shop.set("fault-" + point, "kill");
@@ -62,7 +67,7 @@ final class MagentoBacklogIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_5, 1", "V0_6, 1", "V0_6, 2"})
+    @CsvSource({"V0_5, 1", "V0_6, 1", "V0_6, 2", "V0_7, 1"})
     void releaseTakesOverAfterACompletedPass(Release release, int passes) throws Exception {
         runPasses(current(), passes, UNFINISHED);
 
@@ -87,6 +92,44 @@ final class MagentoBacklogIT {
         runPasses(current(), 1, UNFINISHED);
 
         assertCompletesBacklog(released(Release.V0_6));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void lastReleasePurgesTheTagsThatASearchOutageHasHeld(int passes) throws Exception {
+        shop.set("search", "down");
+        shop.setStatus("customer_grid", "invalid");
+        new MagentoFlags(getClass().getClassLoader(), shop).run(0, "REINDEX_INVALID", "customer_grid");
+        assertThat(new PhpRun(current(), shop.root(), passes).output()).contains("purges are held");
+        assertThat(shop.trace()).doesNotContain("PURGE");
+        shop.set("search", "");
+
+        assertCompletesBacklog(released(Release.V0_7));
+        assertThat(shop.trace()).contains("purge all_customer_grid");
+    }
+
+    @Test
+    void lastReleaseResumesAViewThatHasKilledPhp() throws Exception {
+        shop.set("fault-" + PRICE, "always-memory");
+        assertThat(PhpRun.survivingDeaths(current(), shop.root()).exitCode()).isOne();
+        shop.set("fault-" + PRICE, "");
+
+        assertCompletesBacklog(released(Release.V0_7));
+        runPasses(current(), Integer.MAX_VALUE, 0);
+    }
+
+    @Test
+    void failedRowsThatTheLastReleaseHasAcknowledgedAreCoveredAfterwards() throws Exception {
+        shop.change("inventory", 502);
+        shop.set("fault-inventory", "always-throw");
+        runPasses(current(), Integer.MAX_VALUE, 0);
+        shop.set("fault-inventory", "");
+        assertCompletesBacklog(released(Release.V0_7));
+        shop.set("trace", "");
+
+        runPasses(current(), Integer.MAX_VALUE, 0);
+
+        assertThat(shop.trace()).contains("index " + PRICE + " 2", "purge cat_c_3");
     }
 
     /** A node of 0.6.0 yields by stopping PHP at the line of a slice. */

@@ -142,7 +142,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c"})
+    @ValueSource(strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c", "540bae4c"})
     void workThatAnEarlierReleaseLeftInTheFlagTableIsCompleted(String release) throws Exception {
         restoreFlags(release);
         shop.change("grid_view", 2);
@@ -160,7 +160,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c"})
+    @ValueSource(strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c", "540bae4c"})
     void theReportOfAnEarlierReleaseIsRead(String release) throws Exception {
         restoreFlags(release);
         SqlConnection session =
