@@ -54,13 +54,14 @@ final class RebuildPurges
         $this->purgeUnlessSearchIsDown();
     }
 
-    public function moveTo(PurgeJournal $journal): void
+    public function moveTo(PurgeJournal $journal, SearchOutage $outage): void
     {
         foreach ($this->shop->database->flagsStartingWith(self::FLAG) as $indexer => $record) {
             if (!isset($record['tags'])) {
                 continue;
             }
             $journal->add($record['tags']);
+            $outage->noteEarlierOutage();
             // The followers of these indexes now wait for the journal's purge.
             foreach ($this->shop->sharingIndex($indexer) as $id) {
                 $this->report->markUpdated($this->shop->indexers()[$id]['view_id'] ?? $id);

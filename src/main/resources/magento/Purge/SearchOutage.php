@@ -46,6 +46,13 @@ final class SearchOutage
         $this->wasReachable = true;
     }
 
+    /** A rebuild has met an outage, which may be over by now. */
+    public function noteEarlierOutage(): void
+    {
+        $this->listingsDue = true;
+        $this->save();
+    }
+
     /** Starts or ends an outage. An idle pass sends no query. */
     public function refresh(bool $hasDueTags): void
     {

@@ -74,7 +74,7 @@ final class Postponements
         }
         $queue->record->save();
         if (!$hasWaited) {
-            $this->saveDeaths(array_diff_key($this->deaths, [$queue->id => true]));
+            $this->forgetDeath($queue->id);
         }
     }
 
@@ -87,6 +87,7 @@ final class Postponements
     {
         if ($this->seconds($queue) >= self::MAX_FAILURE) {
             $queue->record->lastingError = Shop::printable(Shop::describe($error), self::MAX_ERROR_BYTES);
+            $this->forgetDeath($queue->id);
         }
         $this->postpone($queue, 'it has failed');
     }
@@ -143,6 +144,11 @@ final class Postponements
     {
         $now = $this->shop->now();
         return $now - ($queue->record->postponedSince ?? $now);
+    }
+
+    private function forgetDeath(string $view): void
+    {
+        $this->saveDeaths(array_diff_key($this->deaths, [$view => true]));
     }
 
     /** @param array<string, bool> $deaths */

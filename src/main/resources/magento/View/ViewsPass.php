@@ -156,7 +156,8 @@ final class ViewsPass
         $this->postponements->beginMinute();
         $this->state->lockTimedOut = false;
         $this->step('shop report', (new ShopReport($this->shop))->publish(...));
-        $this->step('held purges', fn () => (new RebuildPurges($this->shop, $this->report))->moveTo($this->journal));
+        $rebuilds = new RebuildPurges($this->shop, $this->report);
+        $this->step('held purges', fn () => $rebuilds->moveTo($this->journal, $this->outage));
         $this->repairs->repeat($this->dependencies->repeatRepair(...));
         foreach ((new UnloggedChanges($this->shop, $this->views))->searches() as $name => $search) {
             $this->step($name, $search);

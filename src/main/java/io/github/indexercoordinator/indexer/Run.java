@@ -240,7 +240,7 @@ final class Run implements Lease.Listener {
                             stopOutcome == null ? launch(command.words()) : Future.succeededFuture(Optional.empty()));
         }
         if (stopOutcome == null && step instanceof RunPlan.Next.Repair repair) {
-            return host.onContext(repair.action().get()).map(Optional::of);
+            return host.onContext(repair.action().apply(output::masked)).map(Optional::of);
         }
         if (stopOutcome == null && step instanceof RunPlan.Next.Done done) {
             result = Optional.of(done.result().masked(output::masked));
@@ -525,8 +525,8 @@ final class Run implements Lease.Listener {
         String line = output.errorLine();
         return result.filter(failed -> outcome.equals(RunOutcome.FAILED))
                 .map(failed -> failed.error()
-.filter(error -> output.isShared())
-.or(failed::detail)
+                        .filter(error -> output.isShared())
+                        .or(failed::detail)
                         .or(failed::signal)
                         .orElse(line.isEmpty() ? "exit code " + failed.exitCode() : line))
                 .orElse(line);

@@ -4,7 +4,9 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Chooses the commands of one run, which execute in sequence under its lease, each under the guard. Methods may be
@@ -70,9 +72,10 @@ public interface RunPlan {
         /**
          * Repairs what a killed command has left, once its statements have ended, and returns the next step.
          *
+         * @param action receives a function that masks the run's secrets in a text
          * @param failure the run's result if those statements may still be running
          */
-        record Repair(Supplier<Future<Next>> action, RunResult failure) implements Next {}
+        record Repair(Function<UnaryOperator<String>, Future<Next>> action, RunResult failure) implements Next {}
 
         record Done(RunResult result) implements Next {}
     }

@@ -13,7 +13,8 @@ import java.util.function.UnaryOperator;
  * @param repaired indexers whose stale status from an earlier run was reset
  * @param error what the command has reported as the cause; as confidential as its output
  */
-public record RunResult(int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired, Optional<String> error) {
+public record RunResult(
+        int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired, Optional<String> error) {
     /** A higher exit code stands for a signal. */
     static final int SIGNALS = 128;
 

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.magento;
 
-import io.github.indexercoordinator.magento.watch.IndexGroupWatch;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Redactor;
@@ -14,6 +13,7 @@ import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.magento.watch.BacklogWatch;
 import io.github.indexercoordinator.magento.watch.ChangelogWatch;
 import io.github.indexercoordinator.magento.watch.CronMonitor;
+import io.github.indexercoordinator.magento.watch.IndexGroupWatch;
 import io.github.indexercoordinator.magento.watch.ShopBacklogs;
 import io.github.indexercoordinator.magento.watch.ShopHealth;
 import io.github.indexercoordinator.magento.watch.ShopMonitor;
@@ -231,7 +231,8 @@ public final class MagentoModule {
     /** Whether Magento's own cron has recently run its index jobs. False without a database. */
     public Future<Boolean> cronStillIndexes() {
         Instant since = clock.instant().minus(IndexGroupWatch.RECENT);
-        return database.map(shop -> new StatesInDatabase(shop).hasCronIndexedSince(since).otherwise(false))
+        return database.map(shop ->
+                        new StatesInDatabase(shop).hasCronIndexedSince(since).otherwise(false))
                 .orElseGet(() -> Future.succeededFuture(false));
     }
 
@@ -269,10 +270,8 @@ public final class MagentoModule {
                 trigger -> intake.submit(new ParsedTriggers(List.of(trigger), List.of()), trigger.source())
                         .map(decisions -> decisions.get(0));
         ShopMonitor monitor = new ShopMonitor(this::jobs, database, triggers, fleetProblems, clock);
-        for (ProblemKind kind : List.of(
-                ProblemKind.INDEX_INVALID,
-                ProblemKind.VIEW_STUCK,
-                ProblemKind.SEARCH_REJECTED)) {
+        for (ProblemKind kind :
+                List.of(ProblemKind.INDEX_INVALID, ProblemKind.VIEW_STUCK, ProblemKind.SEARCH_REJECTED)) {
             problems.register(kind, () -> monitor.problems().map(found -> ofKind(kind, found)));
         }
         problems.register(ProblemKind.MAGENTO_SETUP, monitor::setupProblems);

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.compatibility;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A run of one version is killed or yields in the middle of a backlog, and the other version finishes it. */
 @Tag("slow")
@@ -54,10 +54,10 @@ final class MagentoBacklogIT {
         "V0_6, false, after-catalog_product_price",
         "V0_6, false, after-catalogsearch_fulltext",
         "V0_6, false, purge",
-"V0_7, true, after-catalog_product_price",
-"V0_7, true, purge",
-"V0_7, false, after-catalog_product_price",
-"V0_7, false, purge"
+        "V0_7, true, after-catalog_product_price",
+        "V0_7, true, purge",
+        "V0_7, false, after-catalog_product_price",
+        "V0_7, false, purge"
     })
     void otherVersionTakesOverAfterAKill(Release release, boolean downgrade, String point) throws Exception {
         shop.set("fault-" + point, "kill");

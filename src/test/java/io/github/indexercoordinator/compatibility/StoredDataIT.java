@@ -57,7 +57,10 @@ final class StoredDataIT {
         "V0_5,BOTH",
         "V0_6,REDIS",
         "V0_6,MYSQL",
-        "V0_6,BOTH", "V0_7,REDIS", "V0_7,MYSQL", "V0_7,BOTH"
+        "V0_6,BOTH",
+        "V0_7,REDIS",
+        "V0_7,MYSQL",
+        "V0_7,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

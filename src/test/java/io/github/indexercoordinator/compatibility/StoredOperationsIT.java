@@ -30,7 +30,9 @@ final class StoredOperationsIT {
         "V0_5, REDIS",
         "V0_5, MYSQL",
         "V0_6, REDIS",
-        "V0_6, MYSQL", "V0_7, REDIS", "V0_7, MYSQL"
+        "V0_6, MYSQL",
+        "V0_7, REDIS",
+        "V0_7, MYSQL"
     })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

@@ -19,7 +19,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class StoredPoliciesIT {
     @ParameterizedTest
-    @CsvSource({"V0_7, BOTH", "V0_6, BOTH", "V0_5, BOTH", "V0_4, BOTH", "V0_3, REDIS", "V0_3, MYSQL", "V0_3, BOTH", "V0_2, BOTH"})
+    @CsvSource({
+        "V0_7, BOTH",
+        "V0_6, BOTH",
+        "V0_5, BOTH",
+        "V0_4, BOTH",
+        "V0_3, REDIS",
+        "V0_3, MYSQL",
+        "V0_3, BOTH",
+        "V0_2, BOTH"
+    })
     void pendingWorkAndOpenProblemsSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {
         Files.createFile(folder.resolve("fixed"));

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.e2e;
 
-import java.time.Instant;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,8 @@ final class IndexCronIT {
     private static final String PRICE = "catalog_product_price";
     private static final String CRON = "index_cron";
     private static final String WARMER = "  warm: { command: [sh, -c, 'echo warm >> var/trace'], after: ['index:%s'] }";
-    private static final String PRICE_FOLLOWER = WARMER.replace("warm", "export").formatted(PRICE);
+    private static final String PRICE_FOLLOWER =
+            WARMER.replace("warm", "export").formatted(PRICE);
 
     private final RedisProcess redis = new RedisProcess();
     private final List<Node> nodes = new ArrayList<>();
@@ -532,7 +533,8 @@ final class IndexCronIT {
         }
         Node node = start("web1", WARMER.formatted("customer_grid"));
         if (rebuilds) {
-            assertThat(node.events().first("released", "customer_grid").getString("outcome")).isEqualTo("succeeded");
+            assertThat(node.events().first("released", "customer_grid").getString("outcome"))
+                    .isEqualTo("succeeded");
         }
 
         assertThat(runCron(node, "first").getString("outcome")).isEqualTo("succeeded");
@@ -566,9 +568,10 @@ final class IndexCronIT {
     private static void awaitProblem(Node node, String kind, String text) throws Exception {
         eventually(
                 kind + " names " + text,
-                () -> new JsonObject(node.http("GET", "/api/status").body()).getJsonArray("problems").stream()
-                        .map(JsonObject.class::cast)
-                        .anyMatch(problem -> problem.getString("kind").equals(kind)
-                                && problem.getString("summary").contains(text)));
+                () -> new JsonObject(node.http("GET", "/api/status").body())
+                        .getJsonArray("problems").stream()
+                                .map(JsonObject.class::cast)
+                                .anyMatch(problem -> problem.getString("kind").equals(kind)
+                                        && problem.getString("summary").contains(text)));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -245,6 +244,18 @@ final class CachedPagesIT extends PhpScriptFixture {
         scheduledRun();
 
         assertThat(shop.trace()).containsOnlyOnce("rebuild " + PRICE, "purge all_" + PRICE);
+    }
+
+    @Test
+    void outageThatOnlyARebuildMeetsIsFollowedByThePurgeOfAllListings() throws Exception {
+        shop.set("search", "down");
+        shop.setStatus(PRICE, "invalid");
+        run(0, PhpScript.REINDEX_INVALID, PRICE);
+        shop.set("search", "");
+
+        scheduledRun();
+
+        assertThat(purged()).contains("all_" + PRICE, UNCHANGED_LISTING);
     }
 
     @ParameterizedTest

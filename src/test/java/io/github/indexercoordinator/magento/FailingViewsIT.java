@@ -3,14 +3,12 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A view that keeps failing, or kills PHP, blocks no unrelated view and causes no repeated work. */
 @Tag("slow")
@@ -33,7 +31,8 @@ final class FailingViewsIT extends PhpScriptFixture {
 
         assertThat(indexed(STOCK)).hasSize(2);
         assertThat(shop.trace()).containsSubsequence("purge cat_p_7", "cron/index/indexer_clean_all_changelogs");
-        assertThat(shop.database().ask("SELECT DISTINCT status FROM m2_mview_state")).containsExactly("idle");
+        assertThat(shop.database().ask("SELECT DISTINCT status FROM m2_mview_state"))
+                .containsExactly("idle");
 
         continueAt(60);
         survivingRun(1, "--views-only");
@@ -108,7 +107,8 @@ final class FailingViewsIT extends PhpScriptFixture {
         scheduledRun();
         assertThat(indexed(PRICE)).containsExactlyInAnyOrder(2, 3);
         assertThat(purged()).contains("cat_p_2", "cat_p_3", "cat_c_3");
-        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag")).noneMatch(code -> code.matches(".*(failed|deaths).*"));
+        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag"))
+                .noneMatch(code -> code.matches(".*(failed|deaths).*"));
     }
 
     @Test

@@ -72,7 +72,8 @@ abstract class PhpScriptFixture {
     /** Unlike the other runs, this one continues after a pass has died. */
     @CanIgnoreReturnValue
     String survivingRun(int exitCode, String... arguments) throws Exception {
-        PhpRun php = PhpRun.survivingDeaths(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of(arguments)), shop.root());
+        PhpRun php =
+                PhpRun.survivingDeaths(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of(arguments)), shop.root());
         started.add(php);
         return finish(exitCode, php);
     }

@@ -1,16 +1,16 @@
 package io.github.indexercoordinator.testing;
 
-import io.github.indexercoordinator.magento.plan.PassDeath;
-import java.time.Duration;
-import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlan.Next;
 import io.github.indexercoordinator.magento.plan.IndexerStates;
+import io.github.indexercoordinator.magento.plan.PassDeath;
 import io.github.indexercoordinator.magento.plan.Passes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -59,7 +59,7 @@ public final class PhpRun {
             Optional<PassDeath> death = passes.death().filter(PassDeath::isRecoverable);
             if (survivesDeaths && death.isPresent()) {
                 List<String> recovery = new ArrayList<>(command);
-                recovery.addAll(death.get().recoveryOptions());
+                recovery.addAll(death.get().recoveryOptions(text -> text));
                 next = Optional.of(new Next.Command(passes.begin(recovery), Duration.ZERO));
             }
             if (next.isEmpty() || number == maxPasses) {

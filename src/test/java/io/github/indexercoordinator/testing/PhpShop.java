@@ -1,13 +1,13 @@
 package io.github.indexercoordinator.testing;
 
-import io.vertx.core.buffer.Buffer;
-import java.util.Map;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** The stand-in shop with the fake PHP application of {@code src/test/php/application}, on a Unix socket. */
 public record PhpShop(StandInShop database, Path root) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A pass that a fatal error in a view has ended, or a signal that neither the node nor its guard has sent.
@@ -18,9 +19,9 @@ public record PassDeath(Optional<String> view, String error, int count) {
         return count <= (view.isPresent() ? 2 : 1);
     }
 
-    /** The additional arguments of that pass. */
-    public List<String> recoveryOptions() {
-        return List.of("--after-crash", option(description()));
+    /** The additional arguments of that pass. Every user of the host can read them. */
+    public List<String> recoveryOptions(UnaryOperator<String> mask) {
+        return List.of("--after-crash", option(mask.apply(description())));
     }
 
     String description() {

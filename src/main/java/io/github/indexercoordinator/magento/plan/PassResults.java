@@ -22,13 +22,20 @@ import java.util.stream.Stream;
  * @param error the fatal error of this pass, or of a view that the run has left out
  */
 record PassResults(
-        Optional<String> view, Set<String> changed, Set<String> updated, boolean purged, Set<String> behind, Set<String> heldRebuilds, Optional<String> error) {
+        Optional<String> view,
+        Set<String> changed,
+        Set<String> updated,
+        boolean purged,
+        Set<String> behind,
+        Set<String> heldRebuilds,
+        Optional<String> error) {
     static final PassResults NONE = of(JsonObject.of());
 
     /** Empty if the text is damaged. */
     static Optional<PassResults> decode(String base64) {
         try {
-            return Optional.of(of(Buffer.buffer(Base64.getDecoder().decode(base64)).toJsonObject()));
+            return Optional.of(
+                    of(Buffer.buffer(Base64.getDecoder().decode(base64)).toJsonObject()));
         } catch (IllegalArgumentException | DecodeException | ClassCastException damaged) {
             return Optional.empty();
         }
@@ -42,8 +49,8 @@ record PassResults(
                 views.fieldNames().stream().filter(views::getBoolean).collect(Collectors.toSet()),
                 json.getBoolean("purged", false),
                 strings(json, "behind"),
-strings(json, "heldRebuilds"),
-Optional.ofNullable(json.getString("error")));
+                strings(json, "heldRebuilds"),
+                Optional.ofNullable(json.getString("error")));
     }
 
     /** A pass that has not ended normally may have completed any update that it began, but no purge. */
@@ -53,11 +60,19 @@ Optional.ofNullable(json.getString("error")));
 
     PassResults followedBy(PassResults later) {
         return new PassResults(
-                later.view, union(changed, later.changed), union(updated, later.updated), later.purged, later.behind, union(heldRebuilds, later.heldRebuilds), later.error);
+                later.view,
+                union(changed, later.changed),
+                union(updated, later.updated),
+                later.purged,
+                later.behind,
+                union(heldRebuilds, later.heldRebuilds),
+                later.error);
     }
 
     private static Set<String> strings(JsonObject json, String field) {
-        return json.getJsonArray(field, JsonArray.of()).stream().map(String::valueOf).collect(Collectors.toSet());
+        return json.getJsonArray(field, JsonArray.of()).stream()
+                .map(String::valueOf)
+                .collect(Collectors.toSet());
     }
 
     private static Set<String> union(Set<String> first, Set<String> second) {

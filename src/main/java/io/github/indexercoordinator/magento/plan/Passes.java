@@ -1,14 +1,14 @@
 package io.github.indexercoordinator.magento.plan;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlan.Next;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -137,7 +137,8 @@ public final class Passes {
         // A wrapper may hide the output, and replace the exit code.
         Future<?> reported = Future.succeededFuture();
         if (mayLackReport) {
-            reported = shop.passReport(flag, id).andThen(stored -> stored.result().ifPresent(this::onStoredReport));
+            reported =
+                    shop.passReport(flag, id).andThen(stored -> stored.result().ifPresent(this::onStoredReport));
         }
         return reported.map(done -> next(exitCode, command));
     }

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.magento.plan;
 
-import java.util.zip.Deflater;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.host.JarText;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
 
 /**

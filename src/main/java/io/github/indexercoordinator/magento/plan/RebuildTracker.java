@@ -55,7 +55,8 @@ final class RebuildTracker implements RunPlan {
 
     @Override
     public Future<IndexChanges> indexChanges() {
-        return result.map(Future::succeededFuture).orElseGet(() -> compare(/* succeeded= */ false))
+        return result.map(Future::succeededFuture)
+                .orElseGet(() -> compare(/* succeeded= */ false))
                 .compose(found -> plan.indexChanges().map(reported -> withoutUnpurged(found, reported.updated())));
     }
 

@@ -1,8 +1,7 @@
 package io.github.indexercoordinator.magento.plan;
 
-import java.util.concurrent.ConcurrentSkipListSet;
-import io.github.indexercoordinator.indexer.IndexChanges;
 import io.github.indexercoordinator.event.LogLine;
+import io.github.indexercoordinator.indexer.IndexChanges;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.indexer.RunStart;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -235,7 +235,7 @@ final class ReindexPlan implements RunPlan {
 
     private Future<Next> passEnded(int exitCode) {
         return passes.ended(exitCode, words())
-.andThen(ended -> heldRebuilds.addAll(passes.results().heldRebuilds()))
+                .andThen(ended -> heldRebuilds.addAll(passes.results().heldRebuilds()))
                 .compose(found -> found.map(this::afterPass)
                         .map(Future::succeededFuture)
                         .orElseGet(() -> cronJobEnded(exitCode)));

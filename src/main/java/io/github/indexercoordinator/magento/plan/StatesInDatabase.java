@@ -145,7 +145,8 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
     /** Whether Magento's cron has started the {@code index} group since then. Fails if the table is unreadable. */
     public Future<Boolean> hasCronIndexedSince(Instant moment) {
         // An extension may have a job with a similar name in a different group.
-        List<String> jobs = List.of("indexer_reindex_all_invalid", "indexer_update_all_views", "indexer_clean_all_changelogs");
+        List<String> jobs =
+                List.of("indexer_reindex_all_invalid", "indexer_update_all_views", "indexer_clean_all_changelogs");
         return readCron(moment, "IN (" + quoted(jobs) + ")").map(cron -> cron.begun() > 0);
     }
 

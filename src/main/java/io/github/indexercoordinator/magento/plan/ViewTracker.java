@@ -1,16 +1,14 @@
 package io.github.indexercoordinator.magento.plan;
 
-import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.IndexChanges;
 import io.github.indexercoordinator.indexer.RunPlan;
+import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.indexer.RunStart;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Finds the indexes that {@code index_cron} has updated, from the reports of its passes. */

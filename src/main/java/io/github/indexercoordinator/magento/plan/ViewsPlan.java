@@ -1,17 +1,17 @@
 package io.github.indexercoordinator.magento.plan;
 
-import io.github.indexercoordinator.lock.RunInfo;
-import java.util.Optional;
 import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.indexer.RunStart;
+import io.github.indexercoordinator.lock.RunInfo;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -145,7 +145,7 @@ final class ViewsPlan implements RunPlan {
             return done(failure);
         }
         StaleMarkRule rule = new StaleMarkRule(true, run.before().info());
-        return new Next.Repair(() -> next(rule, command(death.recoveryOptions())), failure);
+        return new Next.Repair(mask -> next(rule, command(death.recoveryOptions(mask))), failure);
     }
 
     /** A wrapper may have replaced the exit code with 0. */

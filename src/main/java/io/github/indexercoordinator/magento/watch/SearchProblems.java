@@ -1,16 +1,16 @@
 package io.github.indexercoordinator.magento.watch;
 
-import java.util.function.Function;
-import java.util.Optional;
-import java.time.Instant;
-import java.time.Duration;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Reports the faults of the search engine that {@code RejectedProducts.php} and {@code SearchOutage.php} record. */
@@ -31,10 +31,13 @@ final class SearchProblems {
                 indexCron,
                 "The search engine is unavailable. Page cache purges are held for 10 minutes; after that, purged listings are empty.",
                 "Check the search engine. The next run of " + indexCron + " then purges the pages.");
-        return read(database, "search_outage", outage -> Optional.ofNullable(outage.getLong("since"))
-                .map(Instant::ofEpochSecond)
-                .filter(since -> since.plus(OUTAGE_GRACE).isBefore(now))
-                .map(problem::withSince));
+        return read(
+                database,
+                "search_outage",
+                outage -> Optional.ofNullable(outage.getLong("since"))
+                        .map(Instant::ofEpochSecond)
+                        .filter(since -> since.plus(OUTAGE_GRACE).isBefore(now))
+                        .map(problem::withSince));
     }
 
     /** Fails if the database is unreachable. The grant for the record's table is optional. */

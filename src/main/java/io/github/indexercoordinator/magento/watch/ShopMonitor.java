@@ -80,7 +80,9 @@ public final class ShopMonitor extends VerticleBase {
 
     /** The same for {@code magento-setup}. Its causes share one subject, so a critical one takes precedence. */
     public Optional<List<Problem>> setupProblems() {
-        return problems.map(found -> found.stream().filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP)).toList())
+        return problems.map(found -> found.stream()
+                        .filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP))
+                        .toList())
                 .flatMap(critical -> critical.isEmpty() ? indexGroupProblems : Optional.of(critical));
     }
 
@@ -109,7 +111,8 @@ public final class ShopMonitor extends VerticleBase {
     private void poll() {
         ShopJobs current = jobs.get();
         followReport(current);
-        indexGroup.poll(current.indexCron().map(IndexerSettings::id), clock.instant())
+        indexGroup
+                .poll(current.indexCron().map(IndexerSettings::id), clock.instant())
                 .onSuccess(found -> indexGroupProblems = found);
         triggerInvalid(current)
                 .compose(done -> confirmRepairs(current))

@@ -1,18 +1,18 @@
 package io.github.indexercoordinator.magento.plan;
 
-import io.github.indexercoordinator.indexer.RunPlan;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -254,7 +254,10 @@ final class AfterIndexTest {
     void passThatDiesUnseenMayHaveChangedEveryIndex() throws Exception {
         fleet.start(JOBS, "web1");
         finish(scheduled("web1"), 255);
-        assertThat(fleet.published("released", "indexes")).singleElement().asString().contains("price", "grid");
+        assertThat(fleet.published("released", "indexes"))
+                .singleElement()
+                .asString()
+                .contains("price", "grid");
         assertThat(warmRuns()).isZero();
 
         report(scheduled("web1"), 0, PURGED);

@@ -310,7 +310,8 @@ final class ReindexPlanTest {
         views.put("stock", new IndexerState("working", "2026-11-30 10:00:01"));
         Next.Repair repair = (Next.Repair) plan.ended(137).result();
         assertEquals("working", Objects.requireNonNull(views.get("stock")).status());
-        assertThat(words(repair.action().get().result())).startsWith("php", "--after-crash");
+        assertThat(words(repair.action().apply(text -> "***").result()))
+                .startsWith("php", "--after-crash", PassDeath.option("***"));
         assertEquals("idle", Objects.requireNonNull(views.get("stock")).status());
         assertEquals(
                 new Next.Done(new RunResult(137, false, Optional.empty(), List.of("grid", "stock"))),

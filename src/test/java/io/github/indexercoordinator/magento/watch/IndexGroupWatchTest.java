@@ -17,7 +17,9 @@ final class IndexGroupWatchTest {
             new IndexGroupWatch(since -> Future.succeededFuture(!lastRow.isBefore(since)), START);
 
     private Optional<Integer> problemsAt(int seconds) {
-        return watch.poll(Optional.of("index_cron"), START.plusSeconds(seconds)).result().map(List::size);
+        return watch.poll(Optional.of("index_cron"), START.plusSeconds(seconds))
+                .result()
+                .map(List::size);
     }
 
     @Test
