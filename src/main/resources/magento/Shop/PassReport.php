@@ -70,9 +70,9 @@ final class PassReport
     }
 
     /** The run fails because a view kills PHP. */
-    public function markFatal(string $error): void
+    public function markFatal(string $view, string $error): void
     {
-        $this->results['error'] ??= $error;
+        $this->results += ['view' => $view, 'error' => $error];
     }
 
     /** Reports the updates so far, so that the node does not blame the last view for a later kill. */
@@ -101,7 +101,7 @@ final class PassReport
         if ($error !== null && ($error['type'] & self::FATAL_ERRORS)) {
             $message = "{$error['message']} in {$error['file']}:{$error['line']}";
         }
-        $this->markFatal(Shop::printable($message, self::MAX_ERROR_BYTES));
+        $this->markFatal($this->view, Shop::printable($message, self::MAX_ERROR_BYTES));
         $line = $this->line('died');
         echo "$line\n";
         try {
@@ -114,7 +114,7 @@ final class PassReport
 
     private function line(string $status): string
     {
-        $results = ['view' => $this->view, 'views' => (object) $this->views] + $this->results;
+        $results = $this->results + ['view' => $this->view, 'views' => (object) $this->views];
         $encoded = base64_encode(json_encode($results, JSON_THROW_ON_ERROR));
         return "[indexer-coordinator-pass:$status $encoded]";
     }

@@ -120,7 +120,7 @@ final class Postponements
                 $isAnyOverdue = true;
                 echo "$id: error: not updated for $minutes min: $error\n";
                 if (isset($this->deaths[$id])) {
-                    $report->markFatal($error);
+                    $report->markFatal($id, $error);
                 }
             } elseif ($this->seconds($queue) >= self::MAX_LOCK_WAIT) {
                 $isAnyOverdue = true;

@@ -490,7 +490,7 @@ final class IndexCronIT {
 
         JsonObject released = runCron(node, "first");
 
-        assertThat(released.getString("detail")).isEqualTo("php-died");
+        assertThat(released.getString("detail")).isEqualTo("php-died in " + PRICE);
         assertThat(released.getJsonArray("indexes")).containsExactly(PRICE, "customer_grid");
         awaitTrace("warm");
         awaitProblem(node, "failing", "PHP died while updating " + PRICE + ": Allowed memory size");
@@ -572,6 +572,6 @@ final class IndexCronIT {
                         .getJsonArray("problems").stream()
                                 .map(JsonObject.class::cast)
                                 .anyMatch(problem -> problem.getString("kind").equals(kind)
-                                        && problem.getString("summary").contains(text)));
+                                        && problem.encode().contains(text)));
     }
 }

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 /**
  * What one or more passes have done, as {@code PassReport.php} reports it.
  *
- * @param view the view whose update was in progress
+ * @param view the view whose update was in progress; at the end of a run, one that was left out for killing PHP
  * @param changed the views that may have written their index
  * @param updated those of them whose followers must run after a purge
  * @param purged whether all cache tags are purged, including those of earlier runs
  * @param behind the views that are postponed or wait for others
  * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}, because search is unavailable
- * @param error the fatal error of this pass, or of a view that the run has left out
+ * @param error the fatal error of that view
  */
 record PassResults(
         Optional<String> view,

@@ -154,7 +154,8 @@ public final class Passes {
 
     private synchronized Optional<Next> next(int exitCode, List<String> command) {
         Optional<String> signal = RunResult.of(exitCode).signal();
-        if (signal.isPresent() || current.view().isPresent()) {
+        boolean endedInView = current.view().isPresent() && !hasReportedEnd();
+        if (signal.isPresent() || endedInView) {
             countDeath(current.error().or(() -> signal).orElse(UNREPORTED_ERROR));
             return Optional.empty();
         }

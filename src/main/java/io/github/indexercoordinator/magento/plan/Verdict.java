@@ -22,8 +22,6 @@ enum Verdict {
     JOB_FAILED,
     /** The views were updated, but invalid indexes cannot be found without Magento's database. */
     NO_DATABASE,
-    /** PHP has died during the update of a view. */
-    PHP_DIED,
     /** Magento's cron is switched off. */
     CRON_DISABLED;
 

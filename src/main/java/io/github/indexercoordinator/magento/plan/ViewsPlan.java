@@ -25,6 +25,8 @@ import org.slf4j.event.Level;
  */
 final class ViewsPlan implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsPlan.class);
+    /** Precedes the view's id in the run's detail. */
+    private static final String PHP_DIED = "php-died in ";
 
     private final RunStart run;
     private final List<String> words;
@@ -68,7 +70,7 @@ final class ViewsPlan implements RunPlan {
     public Future<Next> begin() {
         RunInfo before = run.before().info();
         List<String> options = new ArrayList<>();
-        if (Verdict.PHP_DIED.detail().equals(Optional.of(before.detail()))) {
+        if (before.detail().startsWith(PHP_DIED)) {
             // PHP ignores this unless that run had to end before its recovery.
             options.add(PassDeath.option(before.failures().error().text()));
         }
@@ -129,9 +131,9 @@ final class ViewsPlan implements RunPlan {
         if (death.isPresent()) {
             return afterDeath(exitCode, death.get());
         }
-        Optional<String> errorOfExcludedView = passes.results().error();
-        if (errorOfExcludedView.isPresent()) {
-            return done(died(exitCode, errorOfExcludedView.get()));
+        PassResults results = passes.results();
+        if (results.view().isPresent()) {
+            return done(died(exitCode, results.view().get(), results.error()));
         }
         if (next.isEmpty()) {
             return done(exitCode);
@@ -140,7 +142,9 @@ final class ViewsPlan implements RunPlan {
     }
 
     private Next afterDeath(int exitCode, PassDeath death) {
-        RunResult failure = death.view().isPresent() ? died(exitCode, death.description()) : RunResult.of(exitCode);
+        RunResult failure = death.view()
+                .map(view -> died(exitCode, view, Optional.of(death.description())))
+                .orElse(RunResult.of(exitCode));
         if (!death.isRecoverable()) {
             return done(failure);
         }
@@ -149,8 +153,8 @@ final class ViewsPlan implements RunPlan {
     }
 
     /** A wrapper may have replaced the exit code with 0. */
-    private static RunResult died(int exitCode, String error) {
-        return new RunResult(Math.max(1, exitCode), false, Verdict.PHP_DIED.detail(), List.of(), Optional.of(error));
+    private static RunResult died(int exitCode, String view, Optional<String> error) {
+        return new RunResult(Math.max(1, exitCode), false, Optional.of(PHP_DIED + view), List.of(), error);
     }
 
     private Next done(int exitCode) {
