@@ -74,6 +74,9 @@ final class RandomFeed
             }
         };
         $this->feed(0);
+        if (!file_exists(TestShop::WORK . '/killed')) {
+            throw new RuntimeException('No node was killed, because no price update ran during the changes.');
+        }
         $this->tick = null;
         $this->feed(1);
         Process::run('sh', '-c', $this->restartMysql);

@@ -31,7 +31,9 @@ final class RebuildComparison
     /** @return list<string> each with its product's SKU, and without the unused rows that the manual lists */
     private function rows(): array
     {
-        $skus = array_column($this->shop->sql('SELECT * FROM {catalog_product_entity}'), 'sku', 'entity_id');
+        $products = $this->shop->sql('SELECT * FROM {catalog_product_entity}');
+        $skus = array_column($products, 'sku', 'entity_id');
+        $types = array_column($products, 'type_id', 'sku');
         $existing = array_flip($skus);
         $days = $this->shop->sql('SELECT * FROM {catalog_product_index_website}');
         $today = array_column($days, 'website_date', 'website_id');
@@ -43,7 +45,8 @@ final class RebuildComparison
             $isLeftOver = !isset($existing[$sku]) && preg_match('/^\w*(_stock_|_index_price)/', $line);
             $isOtherDay = isset($row['rule_date']) && $row['rule_date'] !== $today[$row['website_id']];
             $isLikeNoRow = isset($row['is_salable']) && !$row['is_salable'] && !(float) $row['quantity'];
-            if (!$isLeftOver && !$isOtherDay && !$isLikeNoRow) {
+            $isBundleWithoutStock = $isLikeNoRow && ($types[$sku] ?? null) === 'bundle';
+            if (!$isLeftOver && !$isOtherDay && !$isBundleWithoutStock) {
                 $rows[] = "$sku\t$line";
             }
         }
