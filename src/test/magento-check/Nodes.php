@@ -66,8 +66,12 @@ final class Nodes
 
     public function command(string ...$arguments): string
     {
-        $file = TestShop::WORK . '/' . array_key_first($this->running) . '.yaml';
-        return Process::run($this->launcher, '-c', $file, ...$arguments);
+        return Process::run($this->launcher, '-c', $this->configuration(), ...$arguments);
+    }
+
+    public function startCommand(string ...$arguments): Process
+    {
+        return new Process('commands.log', $this->launcher, '-c', $this->configuration(), ...$arguments);
     }
 
     /** The number of index_cron runs that have started so far. */
@@ -93,6 +97,11 @@ final class Nodes
     {
         $times = array_map(fn (Process $node): array => $node->cpuSeconds(), $this->running);
         return [array_sum(array_column($times, 0)), array_sum(array_column($times, 1))];
+    }
+
+    private function configuration(): string
+    {
+        return TestShop::WORK . '/' . array_key_first($this->running) . '.yaml';
     }
 
     private static function logs(): string

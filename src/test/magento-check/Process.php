@@ -37,7 +37,17 @@ final class Process
     public static function script(callable $tick, string $script, string ...$arguments): int
     {
         $process = new self('changes.log', PHP_BINARY, __DIR__ . "/$script", ...$arguments);
-        while (($exitCode = $process->exitCode()) === null) {
+        return $process->wait($tick);
+    }
+
+    /**
+     * Returns the exit code.
+     *
+     * @param callable(): mixed $tick called repeatedly in the meantime
+     */
+    public function wait(callable $tick): int
+    {
+        while (($exitCode = $this->exitCode()) === null) {
             $tick();
             usleep(200000);
         }

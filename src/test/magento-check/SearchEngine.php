@@ -11,7 +11,8 @@ final class SearchEngine
 {
     private const PAGE = 5000;
 
-    private string $server;
+    public readonly string $host;
+    public readonly string $port;
     private string $indexes;
 
     public function __construct(TestShop $shop)
@@ -19,8 +20,8 @@ final class SearchEngine
         $setting = fn (string $name): string => $shop->sql(
             "SELECT value FROM {core_config_data} WHERE path = 'catalog/search/opensearch_$name'"
         )[0]['value'] ?? throw new RuntimeException("catalog/search/opensearch_$name is not set in the database.");
-        $this->server = 'http://' . preg_replace('#^http://#', '', $setting('server_hostname'));
-        $this->server .= ':' . $setting('server_port');
+        $this->host = preg_replace('#^http://#', '', $setting('server_hostname'));
+        $this->port = $setting('server_port');
         $this->indexes = $setting('index_prefix') . '_product_*';
     }
 
@@ -87,6 +88,7 @@ final class SearchEngine
     {
         $request = ['method' => $method, 'header' => 'Content-Type: application/json'];
         $context = stream_context_create(['http' => $request + ($body ? ['content' => json_encode($body)] : [])]);
-        return json_decode(file_get_contents("$this->server/$path", false, $context), true, flags: JSON_THROW_ON_ERROR);
+        $response = file_get_contents("http://$this->host:$this->port/$path", false, $context);
+        return json_decode($response, true, flags: JSON_THROW_ON_ERROR);
     }
 }

@@ -14,18 +14,25 @@ final class TestShop
     public const SHOW_SOLD_OUT = 'cataloginventory/options/show_out_of_stock';
     /** The number of products that reset() restores by default. */
     private const PRODUCTS = 40;
+    private const RUN_CRON = ['cron:run', '--group=index', '--bootstrap=standaloneProcessStarted=1'];
+    private const INDEX_JOBS = ['indexer_reindex_all_invalid', 'indexer_update_all_views'];
     private const INDEX_TABLES = '/^(catalog_product_index_(price|eav)(_ws\d+|_cg\d+)*|cataloginventory_stock_status'
         . '|catalog_category_product_index_store\d+|catalogrule_product(_price)?|customer_grid_flat'
         . '|inventory_stock_(?!1$)\d+)$/';
 
     /** @var list<int> */
-    public readonly array $products;
+    public array $products;
     private PDO $database;
     private string $prefix;
 
     public function __construct()
     {
         $this->connect();
+        $this->readProducts();
+    }
+
+    public function readProducts(): void
+    {
         $this->products = array_column($this->sql(
             "SELECT DISTINCT e.entity_id FROM {catalog_product_entity} e
                 JOIN {catalog_category_product} c ON c.product_id = e.entity_id
@@ -111,7 +118,14 @@ final class TestShop
     /** Runs Magento's index group once, without waiting for the next minute. */
     public function cron(): void
     {
-        $this->runCronJobs('indexer_reindex_all_invalid', 'indexer_update_all_views');
+        $this->runCronJobs(...self::INDEX_JOBS);
+    }
+
+    /** Like cron(), but in the background. */
+    public function startCron(): Process
+    {
+        $this->schedule(...self::INDEX_JOBS);
+        return new Process('cron.log', PHP_BINARY, 'bin/magento', ...self::RUN_CRON);
     }
 
     public function setPrice(int $product, int $price): void
@@ -241,11 +255,16 @@ final class TestShop
 
     private function runCronJobs(string ...$codes): void
     {
+        $this->schedule(...$codes);
+        $this->magento(...self::RUN_CRON);
+    }
+
+    private function schedule(string ...$codes): void
+    {
         $this->sql('DELETE FROM {cron_schedule}');
         foreach ($codes as $code) {
             $this->sql("INSERT INTO {cron_schedule} (job_code, scheduled_at) VALUES ('$code', NOW())");
         }
-        $this->magento('cron:run', '--group=index', '--bootstrap=standaloneProcessStarted=1');
     }
 
     /**

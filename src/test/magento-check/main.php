@@ -7,7 +7,7 @@ namespace IndexerCoordinator\Check;
 // Started by scripts/magento-check in the shop's root directory. Arguments: LAUNCHER CHECK PRODUCTS
 spl_autoload_register(static function (string $class): void {
     if (str_starts_with($class, __NAMESPACE__)) {
-        require __DIR__ . '/' . basename(strtr($class, '\\', '/')) . '.php';
+        require __DIR__ . strtr(substr($class, strlen(__NAMESPACE__)), '\\', '/') . '.php';
     }
 });
 // A comparison with a rebuild holds all index rows twice.
@@ -23,7 +23,8 @@ putenv('XDG_STATE_HOME=' . realpath(TestShop::WORK));
 $purges = new PurgeLog();
 $shop = new TestShop();
 $varnish = new Varnish();
-$shop->prepare($argv[2] === 'overlap' ? "$purges->address,$varnish->address" : $purges->address);
+$usesVarnish = in_array($argv[2], ['overlap', 'storefront'], true);
+$shop->prepare($usesVarnish ? "$purges->address,$varnish->address" : $purges->address);
 $nodes = new Nodes($argv[1]);
 $check = match ($argv[2]) {
     'parity' => new Parity($shop, $nodes, $purges),
@@ -31,6 +32,7 @@ $check = match ($argv[2]) {
     'overlap' => new Overlap($shop, $nodes, $purges, $varnish),
     'reindex' => new RebuildCost($shop, $nodes),
     'feed' => new RandomFeed($shop, $nodes),
+    'storefront' => new Storefront\Comparison($shop, $nodes, $varnish),
     'cost' => new Cost($shop, $nodes, $purges, (int) $argv[3]),
 };
 $passed = $check->run();

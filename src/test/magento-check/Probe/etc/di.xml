@@ -4,6 +4,7 @@
     <type name="Magento\Framework\Mview\ActionInterface">
         <plugin name="probe_faults" type="IndexerCoordinator\Probe\Faults"/>
         <plugin name="probe_counts" type="IndexerCoordinator\Probe\Counts"/>
+        <plugin name="probe_visits" type="IndexerCoordinator\Probe\Visits"/>
     </type>
     <type name="Magento\CatalogRule\Model\Indexer\ReindexRuleGroupWebsite">
         <plugin name="probe_counts" type="IndexerCoordinator\Probe\Counts"/>

@@ -1,0 +1,53 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check\Storefront;
+
+use IndexerCoordinator\Check\Process;
+use IndexerCoordinator\Check\TestShop;
+
+/** Indexing by Magento's cron. */
+final class CronIndexing implements Indexing
+{
+    public function __construct(private TestShop $shop)
+    {
+    }
+
+    public function reset(): void
+    {
+        $this->shop->sql("UPDATE {mview_state} SET status = 'idle'");
+        Process::await('cron', function (): bool {
+            $this->shop->cron();
+            return $this->shop->isSettled();
+        });
+    }
+
+    public function runScheduled(callable $meanwhile): void
+    {
+        $this->shop->startCron()->wait($meanwhile);
+    }
+
+    /** A view whose process has died never catches up. The second run takes the changes that the first has caused. */
+    public function settle(callable $meanwhile): void
+    {
+        $this->runScheduled($meanwhile);
+        $this->runScheduled($meanwhile);
+    }
+
+    public function whileCategoriesWait(callable $change, callable $then): void
+    {
+        $change();
+        $this->shop->cron();
+        $then();
+    }
+
+    public function killAfterPrices(callable $change): void
+    {
+        touch(TestShop::WORK . '/price.hang');
+        $change();
+        $cron = $this->shop->startCron();
+        Process::await('a price update', fn (): bool => !file_exists(TestShop::WORK . '/price.hang'));
+        $cron->stop(SIGKILL);
+    }
+}

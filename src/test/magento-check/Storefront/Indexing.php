@@ -1,0 +1,24 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check\Storefront;
+
+/** One side of the comparison. Methods that wait call $meanwhile repeatedly. */
+interface Indexing
+{
+    /** Indexes and purges all pending changes, and removes what an earlier fault has left behind. */
+    public function reset(): void;
+
+    /** Performs the work of one minute without waiting for that minute. The run may fail. */
+    public function runScheduled(callable $meanwhile): void;
+
+    /** Waits until nothing more would be indexed or purged without an operator. */
+    public function settle(callable $meanwhile): void;
+
+    /** Makes a change and indexes it. Calls $then before the category tags are purged, if this side delays them. */
+    public function whileCategoriesWait(callable $change, callable $then): void;
+
+    /** Makes a change, and sends SIGKILL to the process that manages the run, once it has written the price index. */
+    public function killAfterPrices(callable $change): void;
+}

@@ -1,0 +1,87 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check\Storefront;
+
+use IndexerCoordinator\Check\Nodes;
+use IndexerCoordinator\Check\Process;
+use IndexerCoordinator\Check\TestShop;
+use RuntimeException;
+
+/** Indexing by the nodes. */
+final class NodeIndexing implements Indexing
+{
+    private const JOURNAL = "flag_code = 'indexer_coordinator_purge'";
+
+    public function __construct(private TestShop $shop, private Nodes $nodes)
+    {
+    }
+
+    public function reset(): void
+    {
+        $this->nodes->start();
+        Process::await('the nodes', function (): bool {
+            $this->nodes->trigger('index_cron', '--wait');
+            return $this->isSettled();
+        });
+        // The nodes purge all listings at most once in ten minutes.
+        $this->shop->sql("DELETE FROM {flag} WHERE flag_code = 'indexer_coordinator_search_outage'");
+    }
+
+    public function runScheduled(callable $meanwhile): void
+    {
+        // Lets a watch run meet the fault first, as it does in a shop.
+        sleep(2);
+        $runs = $this->nodes->runs();
+        Process::await('a scheduled run', function () use ($meanwhile, $runs): bool {
+            $this->nodes->startCommand('trigger', 'index_cron', '--wait')->wait($meanwhile);
+            return $this->nodes->runs() > $runs;
+        });
+    }
+
+    /** Triggers nothing: the nodes must recover by themselves. */
+    public function settle(callable $meanwhile): void
+    {
+        Process::await('the pending changes and purges', function () use ($meanwhile): bool {
+            $meanwhile();
+            return $this->isSettled();
+        });
+    }
+
+    public function whileCategoriesWait(callable $change, callable $then): void
+    {
+        // Category tags wait for a minute after their last purge, or until the next scheduled run.
+        $isEarlyInMinute = fn (): bool => time() % 60 >= 3 && time() % 60 <= 25;
+        Process::await('the start of a minute', fn (): bool => $isEarlyInMinute() && $this->nodes->areIdle());
+        $this->shop->sql("UPDATE {flag} SET flag_data = JSON_SET(flag_data, '$.categoriesPurgedAt', UNIX_TIMESTAMP())
+            WHERE " . self::JOURNAL);
+        $change();
+        Process::await('a watch run', fn (): bool => $this->shop->isSettled() && $this->nodes->areIdle());
+        $then();
+        if (!preg_grep('/^cat_c_/', $this->pendingTags())) {
+            throw new RuntimeException('No category tags were waiting when the fault began.');
+        }
+    }
+
+    public function killAfterPrices(callable $change): void
+    {
+        touch(TestShop::WORK . '/price.hang');
+        $change();
+        Process::await('a price update', fn (): bool => !file_exists(TestShop::WORK . '/price.hang'));
+        $this->nodes->stopHolder(SIGKILL);
+        $this->nodes->start();
+    }
+
+    private function isSettled(): bool
+    {
+        return $this->shop->isSettled() && $this->nodes->areIdle() && $this->pendingTags() === [];
+    }
+
+    /** @return list<string> */
+    private function pendingTags(): array
+    {
+        $rows = $this->shop->sql('SELECT flag_data FROM {flag} WHERE ' . self::JOURNAL);
+        return json_decode($rows[0]['flag_data'] ?? '{}', true)['tags'] ?? [];
+    }
+}
