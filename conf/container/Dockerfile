@@ -14,6 +14,8 @@ RUN ln -s /opt/indexer-coordinator/bin/indexer-coordinator /usr/local/bin/ \
 # Any uid works. With a read-only root file system, mount a writable /tmp.
 USER 33
 ENV XDG_STATE_HOME=/tmp
+# Keeps sudo and systemctl out of the advice in notifications.
+ENV container=oci
 EXPOSE 8085
 # php-fpm images set SIGQUIT, which does not stop a node.
 STOPSIGNAL SIGTERM

@@ -22,6 +22,8 @@ RUN chmod -R a+rX /usr/local/share/indexer-coordinator /usr/local/bin/indexer-co
 # Any uid works. With a read-only root file system, mount a writable /tmp.
 USER 33
 ENV XDG_STATE_HOME=/tmp
+# Keeps sudo and systemctl out of the advice in notifications.
+ENV container=oci
 EXPOSE 8085
 # php-fpm images set SIGQUIT, which does not stop a node.
 STOPSIGNAL SIGTERM

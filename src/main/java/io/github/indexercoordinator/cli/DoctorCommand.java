@@ -80,7 +80,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
     private List<Finding> commands(Configuration configuration) {
         Map<String, String> environment = root.host().environment();
         Redactor redactor = new Redactor(configuration, environment);
-        String caller = System.getProperty("user.name", "?");
+        String caller = ThisUser.nameOrUid();
         Optional<String> owner = socketOwner(configuration);
         String nodeUser = owner.orElse(caller);
         CommandChecks checks = new CommandChecks(

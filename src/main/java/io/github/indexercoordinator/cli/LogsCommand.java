@@ -320,7 +320,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                         .filter(nodes -> nodes.stopped().containsKey(name)
                                 || nodes.gone().stream()
                                         .anyMatch(member -> member.name().equals(name)))
-                        .map(nodes -> MissingOutput.gone(name + " is gone; try again when it is back"))
+                        .map(nodes -> new MissingOutput(MissingOutput.Kind.UNREACHABLE, name + " is gone"))
                         .orElse(unexplained))
                 .otherwise(unexplained);
     }

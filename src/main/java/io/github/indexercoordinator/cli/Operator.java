@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.host.ThisUser;
 import java.util.Optional;
 
 /** Who intervenes by the command line, as others are shown it. */
@@ -11,7 +12,7 @@ final class Operator {
     static String of(Configuration configuration) {
         String user = Optional.ofNullable(System.getenv("SUDO_USER"))
                 .filter(name -> name.matches("[\\w.@-]{1,64}"))
-                .orElseGet(() -> System.getProperty("user.name", "unknown"));
+                .orElseGet(ThisUser::nameOrUid);
         return user + "@" + configuration.node();
     }
 }

@@ -16,7 +16,7 @@ public record ExecMessages(List<String> locks) {
 
     /** Where to find the output of an {@code exec} that has kept none, as a clause. */
     public static String whereOutputWent(String node) {
-        return "see cron's mail on " + node + ", or the file or terminal that received its output";
+        return "see cron's mail on " + node + ", or the container's log, file or terminal that received its output";
     }
 
     public String storeMissing(String store, Optional<String> cause, List<String> others) {

@@ -78,6 +78,10 @@ public record CommandWarnings(
         if (line.filter(CommandWarnings::isComment).isPresent()) {
             warnings.add("is only a comment, so each run succeeds without doing anything; remove the #, or the job");
         }
+        if (command.stream().anyMatch(Redirections.CONTAINER_LOG.asPredicate())) {
+            warnings.add("output that goes to /proc/1/fd is not stored and not masked; remove that redirection,"
+                    + " because the node copies a job's output to its own log");
+        }
         unusedShellSyntax(command, line).ifPresent(warnings::add);
         if (String.join(" ", command).contains("\\%")) {
             warnings.add("\\% is crontab's escape and is not removed here; write % alone");

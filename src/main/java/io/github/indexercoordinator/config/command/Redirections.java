@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
 
 /** Follows the output of a shell line through its redirections and pipes. Accurate enough for advice. */
 public final class Redirections {
+    /** The output streams of PID 1 or of the cron daemon, through which a crontab line reaches a container's log. */
+    public static final Pattern CONTAINER_LOG = Pattern.compile("/proc/(?:1|\\$\\([^()]{1,100}\\))/fd/[12]\\b");
+
     private static final int OUTPUT = 1;
     private static final int ERRORS = 2;
     private static final int MAX_DEPTH = 3;

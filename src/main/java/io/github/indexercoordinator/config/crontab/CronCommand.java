@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 final class CronCommand {
     private static final Pattern BEFORE_INPUT = Pattern.compile("(?s)(?:[^\\\\%]++|\\\\.?)*+");
     private static final Pattern DISCARDS_OUTPUT = Pattern.compile("[12&]?>>?\\s*/dev/null");
+    private static final Pattern WRITES_CONTAINER_LOG =
+            Pattern.compile("[12&]?>>?\\s*(['\"]?)" + Redirections.CONTAINER_LOG.pattern() + "\\1");
     private static final Pattern WRITES_LOG = Pattern.compile("(?is)[12&]?>.*\\blog(s|file)?\\b.*");
     private static final Pattern VARIABLE = Pattern.compile("^~(?=/|$)|\\$(\\w+)|\\$\\{(\\w+)}");
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\w./+@:,-]+");
@@ -149,13 +151,11 @@ final class CronCommand {
                         .orElse(0));
     }
 
-    /** Removes the final redirections that only keep cron from sending mail. */
+    /** Removes the final redirections that only keep cron from sending mail, or lead to a container's log. */
     private void keepOutput() {
         List<Token> tokens = tokens();
         int kept = tokens.size();
-        while (kept > 1
-                && (tokens.get(kept - 1).is("2>&1")
-                        || DISCARDS_OUTPUT.matcher(tokens.get(kept - 1).text()).matches())) {
+        while (kept > 1 && isNeededOnlyUnderCron(tokens.get(kept - 1))) {
             kept--;
         }
         if (kept > 0
@@ -166,6 +166,12 @@ final class CronCommand {
                         || tokens.get(kept - 1).is(")"))) {
             line = line.substring(0, tokens.get(kept - 1).end());
         }
+    }
+
+    private static boolean isNeededOnlyUnderCron(Token token) {
+        return token.is("2>&1")
+                || DISCARDS_OUTPUT.matcher(token.text()).matches()
+                || WRITES_CONTAINER_LOG.matcher(token.text()).matches();
     }
 
     /** A line that uses the directory's name keeps its {@code cd}, which preserves symbolic links in {@code $PWD}. */

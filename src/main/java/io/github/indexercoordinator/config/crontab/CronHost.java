@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config.crontab;
 
 import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.config.host.UntrustedFile;
 import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.io.IOException;
@@ -30,8 +31,9 @@ public record CronHost(String user, Map<String, String> homes, ZoneId zone, bool
                 .map(line -> line.split(":", -1))
                 .filter(fields -> fields.length > 5)
                 .forEach(fields -> homes.put(fields[0], fields[5]));
-        String user = System.getProperty("user.name");
+        String user = ThisUser.nameOrUid();
         homes.put(user, environment.getOrDefault("HOME", System.getProperty("user.home")));
+        homes.remove(user, ThisUser.UNKNOWN);
         boolean cronie = Files.exists(Path.of("/etc/pam.d/crond"));
         return new CronHost(user, homes, Timetable.hostZone(environment), cronie);
     }

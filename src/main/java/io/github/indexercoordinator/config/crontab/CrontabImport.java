@@ -146,6 +146,8 @@ public final class CrontabImport {
                             ? "Assumed: CRON_TZ overrides that zone, as in cronie."
                             : "Assumed: CRON_TZ is ignored, as in Debian's cron. For cronie, copy it to scheduleZone.");
         }
+        all.add("Assumed: cron's environment. For supercronic, delete PATH from env, set directory,"
+                + " and copy CRON_TZ to scheduleZone.");
         return all;
     }
 

@@ -10,7 +10,23 @@ import java.util.Optional;
 public final class ThisUser {
     private static final Path SELF = Path.of("/proc/self");
 
+    /** What the JVM reports as the name and the home of a uid that has no passwd entry, as is common in containers. */
+    public static final String UNKNOWN = "?";
+
     private ThisUser() {}
+
+    /** The user's name, or the uid if it has none. */
+    public static String nameOrUid() {
+        String name = System.getProperty("user.name", UNKNOWN);
+        if (!name.equals(UNKNOWN)) {
+            return name;
+        }
+        try {
+            return Files.getAttribute(SELF, "unix:uid").toString();
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return name;
+        }
+    }
 
     /** Whether it may do everything: by its number, for the name may be another. */
     public static boolean isRoot() {

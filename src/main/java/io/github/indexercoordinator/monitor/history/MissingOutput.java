@@ -7,6 +7,9 @@ import java.util.Optional;
 public final class MissingOutput extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /** A replaced container never returns, but a log collector may have kept what it logged. */
+    private static final String SEARCH_LOG = ". If that node does not return, search its log for the run ID";
+
     /** How much the source knows, from least to most. */
     public enum Kind {
         /** The source has no trace of the run. */
@@ -49,6 +52,9 @@ public final class MissingOutput extends Exception {
 
     /** The error for a user who asked for this run. */
     public String sentence(String runId) {
+        if (kind == Kind.UNREACHABLE) {
+            return sentenceStart(runId) + reason() + SEARCH_LOG + ".";
+        }
         return sentenceStart(runId) + reason() + ".";
     }
 

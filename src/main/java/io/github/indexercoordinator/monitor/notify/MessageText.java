@@ -58,7 +58,7 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
                 configuration.indexers().values().stream()
                         .collect(Collectors.toMap(
                                 IndexerSettings::id, job -> job.policy().description())),
-                NextStep.ofThisProcess(configuration));
+                NextStep.of(configuration, System.getenv()));
     }
 
     String forMail(Notification message) {

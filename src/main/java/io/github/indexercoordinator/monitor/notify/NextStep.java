@@ -4,8 +4,11 @@ import io.github.indexercoordinator.config.CodeSettings;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.OperatorGroup;
+import io.github.indexercoordinator.config.host.ThisUser;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,37 +19,64 @@ import java.util.stream.Stream;
  *
  * @param user the user who can read the configuration; empty if the reader can, as a member of the operators' group
  * @param file the node's configuration file
+ * @param inContainer whether the node runs in a container, which has neither sudo nor systemd
  */
-record NextStep(String user, Path file) {
+record NextStep(String user, Path file, boolean inContainer) {
 
     private static final Pattern COMMAND =
-            Pattern.compile("systemctl [a-z]+ indexer-coordinator|indexer-coordinator(?= [a-z])");
+            Pattern.compile("systemctl ([a-z]+) indexer-coordinator|indexer-coordinator(?= [a-z])");
 
-    static NextStep ofThisProcess(Configuration configuration) {
+    /** Kubernetes and ECS set their own. Podman and the shipped Dockerfiles set the last one. */
+    private static final List<String> CONTAINER_VARIABLES =
+            List.of("KUBERNETES_SERVICE_HOST", "ECS_CONTAINER_METADATA_URI_V4", "container");
+
+    /** For a node on a server. */
+    NextStep(String user, Path file) {
+        this(user, file, /* inContainer= */ false);
+    }
+
+    static NextStep of(Configuration configuration, Map<String, String> environment) {
+        boolean inContainer = CONTAINER_VARIABLES.stream().anyMatch(environment::containsKey);
         if (configuration.file().equals(CodeSettings.NO_FILE)) {
-            return new NextStep("", ConfigurationLoader.OF_SYSTEM); // There is no file to name with -c.
+            return new NextStep("", ConfigurationLoader.OF_SYSTEM, inContainer); // There is no file to name with -c.
         }
         return new NextStep(
                 OperatorGroup.of(configuration).isPresent() ? "" : System.getProperty("user.name", "root"),
-                configuration.file().toAbsolutePath());
+                configuration.file().toAbsolutePath(),
+                inContainer);
     }
 
     /** One line for each sentence, so that no command is followed by a period. */
     List<String> lines(String remedy) {
         return Stream.of(remedy.split("\\. (?=[A-Z])", -1))
-                .map(sentence -> COMMAND.matcher(sentence)
-                        .replaceAll(command -> Matcher.quoteReplacement(withSudo(command.group()))))
+                .map(sentence ->
+                        COMMAND.matcher(sentence).replaceAll(command -> Matcher.quoteReplacement(rewritten(command))))
                 .toList();
     }
 
-    private String withSudo(String command) {
-        if (command.startsWith("systemctl")) {
-            return "sudo " + command;
+    private String rewritten(MatchResult command) {
+        String serviceAction = command.group(1);
+        if (serviceAction != null) {
+            return inContainer ? forContainer(serviceAction) : "sudo " + command.group();
         }
-        String sudo = "sudo " + (user.equals("root") ? "" : "-u " + quoted(user) + " ");
-        return (user.isEmpty() ? "" : sudo)
-                + command
+        return sudo()
+                + command.group()
                 + (file.equals(ConfigurationLoader.OF_SYSTEM) ? "" : " -c " + quoted(file.toString()));
+    }
+
+    private static String forContainer(String serviceAction) {
+        return switch (serviceAction) {
+            case "status" -> "check the container's state and log";
+            case "reload" -> "send SIGHUP to the node, or replace its container";
+            default -> serviceAction + " the container";
+        };
+    }
+
+    private String sudo() {
+        if (inContainer || user.isEmpty() || user.equals(ThisUser.UNKNOWN)) {
+            return "";
+        }
+        return user.equals("root") ? "sudo " : "sudo -u " + quoted(user) + " ";
     }
 
     private static String quoted(String word) {

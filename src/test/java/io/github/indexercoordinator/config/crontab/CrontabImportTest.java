@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions of an import. {@code CrontabImportIT} compares the jobs with the real cron. */
 final class CrontabImportTest {
@@ -27,6 +28,46 @@ final class CrontabImportTest {
 
     @TempDir
     Path folder;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "> /proc/1/fd/1 2>/proc/1/fd/2",
+                ">>/proc/1/fd/1 2>&1",
+                "&> /proc/1/fd/1",
+                "1>\"/proc/1/fd/1\"",
+                ">/dev/null 2>/proc/1/fd/2",
+                ">/proc/$(cat /var/run/crond.pid)/fd/1 2>&1"
+            })
+    void finalRedirectionToTheContainersLogIsRemoved(String redirection) throws Exception {
+        String yaml = imported("0 3 * * * php bin/sync.php " + redirection, DEBIAN);
+
+        assertThat(load(yaml).indexers().values())
+                .singleElement()
+                .returns(List.of("/bin/sh", "-c", "php bin/sync.php"), IndexerSettings::command);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dump >out.sql 2>/proc/1/fd/2", "sync | tee /proc/1/fd/1", "sh -c 'sync >/proc/1/fd/1'"})
+    void remainingUseOfTheContainersLogIsAWarning(String command) throws Exception {
+        String yaml = imported("0 3 * * * " + command, DEBIAN);
+
+        assertThat(yaml).contains("not masked");
+        assertThat(load(yaml).warnings()).anyMatch(warning -> warning.contains("not masked"));
+    }
+
+    @Test
+    void assumptionsSayWhatToChangeForSupercronic() throws Exception {
+        assertThat(imported("CRON_TZ=Europe/Warsaw\n*/5 * * * * php bin/console app:sync", DEBIAN)
+                        .lines())
+                .anySatisfy(line -> assertThat(line).contains("supercronic", "PATH", "directory", "CRON_TZ"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0 4 * * * 2027", "0 4 * * * 2027-2030", "0 4 * * * *", "*/5 * * * * * *"})
+    void furtherTimeFieldDoesNotBecomeTheCommand(String times) throws Exception {
+        assertThat(load(imported(times + " php x.php", DEBIAN)).indexers()).isEmpty();
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """

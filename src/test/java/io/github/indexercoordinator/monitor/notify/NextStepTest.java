@@ -40,4 +40,22 @@ final class NextStepTest {
                 .allSatisfy(command -> assertThat(step.lines("indexer-coordinator " + command))
                         .containsExactly("sudo indexer-coordinator " + command));
     }
+
+    @Test
+    void userWithoutANameGetsNoSudo() {
+        assertThat(new NextStep("?", ConfigurationLoader.OF_SYSTEM).lines("indexer-coordinator logs feed"))
+                .containsExactly("indexer-coordinator logs feed");
+    }
+
+    @Test
+    void containerHasNeitherSudoNorSystemd() throws Exception {
+        NextStep inPod = NextStep.of(Fleet.configuration("web1", ""), Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1"));
+
+        assertThat(inPod.lines("indexer-coordinator logs feed").get(0)).startsWith("indexer-coordinator ");
+        assertThat(List.of("status", "start", "restart", "reload"))
+                .allSatisfy(action -> assertThat(inPod.lines("systemctl " + action + " indexer-coordinator")
+                                .get(0))
+                        .contains("container")
+                        .doesNotContain("sudo", "systemctl"));
+    }
 }

@@ -29,7 +29,7 @@ final class PrefixedLineTest {
         shop.attempt("a", shop.slotCall()).exit(1);
         fleet.advanceSeconds(60);
         assertThat(shop.problems()).containsExactly("failing a");
-        assertThat(shop.remedies().get(0)).contains("cron's mail", "--capture");
+        assertThat(shop.remedies().get(0)).contains("cron's mail", "container's log", "--capture");
     }
 
     @Test
