@@ -11,15 +11,17 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Decides when a node {@linkplain SharedRecords#repair repairs} the shared records. Confined to the monitor's context. */
+/** Decides when a node repairs the shared records and purges the expired ones. Confined to the monitor's context. */
 final class RepairSchedule {
     private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration PURGE_INTERVAL = Duration.ofMinutes(30);
 
     private final SharedRecords records;
     private final BootClock clock;
     private Future<?> repair = Future.succeededFuture();
     private boolean storesChanged = true;
     private Duration startedAt = Duration.ZERO;
+    private Duration purgeAt = Duration.ZERO;
     private volatile Duration frequentUntil = Duration.ZERO;
 
     RepairSchedule(SharedRecords records, BootClock clock) {
@@ -48,6 +50,10 @@ final class RepairSchedule {
                 frequentUntil = clock.now().plus(Membership.GONE_AFTER);
             }
         });
+        if (now.compareTo(purgeAt) >= 0) {
+            purgeAt = now.plus(PURGE_INTERVAL);
+            repair = repair.compose(repaired -> records.purgeExpired());
+        }
     }
 
     /** The shortest lock TTL, within limits. */

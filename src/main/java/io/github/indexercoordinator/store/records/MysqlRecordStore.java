@@ -29,9 +29,13 @@ public final class MysqlRecordStore implements RecordStore {
     /** Deadlock, and row changed since it was read: both mean that another writer came first. */
     private static final Set<String> WRITE_CONFLICTS = Set.of("1213", "1020");
 
+    private static final int MAX_PURGED_PER_READ = 100;
+
+    /** Omits the text of expired rows, of which earlier releases may have left thousands. */
     private static final String SELECT = """
-            SELECT {now} AS clock, name, writes, ledger, expires_at
+            SELECT {now} AS clock, name, writes, IF(expires_at > {now}, ledger, '') AS ledger, expires_at
             FROM (SELECT 1) AS always LEFT JOIN {table} ON name BETWEEN ? AND ?""";
+
     private static final String UPDATE = """
             UPDATE {table} SET writes = ?, ledger = ?, expires_at = LEAST({now}, ?) + ?
             WHERE name = ? AND (writes <= ? OR expires_at <= {now} OR GREATEST(writes, expires_at) > {max})""";
@@ -69,7 +73,7 @@ public final class MysqlRecordStore implements RecordStore {
     private Listing listing(RowSet<Row> rows, String prefix) {
         long clock = rows.iterator().next().getLong("clock");
         List<Entry> entries = new ArrayList<>();
-        Optional<String> expired = Optional.empty();
+        List<String> expired = new ArrayList<>();
         for (Row row : rows) {
             if (row.getValue("name") == null) {
                 continue;
@@ -84,17 +88,21 @@ public final class MysqlRecordStore implements RecordStore {
                         valid ? version : INVALID_VERSION,
                         row.getValue("ledger").toString(),
                         Duration.of(expiry - clock, ChronoUnit.MICROS)));
-            } else {
-                expired = Optional.of(name);
+            } else if (expired.size() < MAX_PURGED_PER_READ) {
+                expired.add(name);
             }
         }
-        expired.ifPresent(this::purge);
+        purge(expired);
         return new Listing(clock, entries);
     }
 
     /** Deletes by primary key: a range would also lock the neighboring row, which a lease heartbeat may need. */
-    private void purge(String row) {
-        change(DELETE, Tuple.of(row)).onFailure(cause -> LOG.debug("could not delete an expired record", cause));
+    private void purge(List<String> rows) {
+        Future<?> deleted = Future.succeededFuture();
+        for (String row : rows) {
+            deleted = deleted.compose(previous -> change(DELETE, Tuple.of(row)));
+        }
+        deleted.onFailure(cause -> LOG.debug("could not delete an expired record", cause));
     }
 
     @Override

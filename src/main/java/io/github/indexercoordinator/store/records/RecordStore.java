@@ -17,7 +17,7 @@ public interface RecordStore {
     /** Describes for an operator where a record is stored. */
     String locate(String kind, String name);
 
-    /** Reads the unexpired entries of a kind: the named one, or all of them. */
+    /** Reads the unexpired entries of a kind: the named one, or all of them. Deletes the expired ones. */
     Future<Listing> read(String kind, Optional<String> name);
 
     /**

@@ -164,6 +164,20 @@ public final class SharedRecords {
         return copied;
     }
 
+    /**
+     * Deletes the expired records of every kind that this process has validated or used. A store deletes them only when
+     * it reads them, and nothing else reads the records that are named after a replaced node. Never fails.
+     */
+    public Future<?> purgeExpired() {
+        Future<?> purged = Future.succeededFuture();
+        for (RecordStore store : stores) {
+            for (String kind : kinds) {
+                purged = purged.transform(previous -> store.read(kind, Optional.empty()));
+            }
+        }
+        return purged.otherwiseEmpty();
+    }
+
     private Future<Snapshot> snapshot(String kind, Optional<String> name) {
         if (!KIND.matcher(kind).matches()) {
             return Future.failedFuture(new IllegalArgumentException("a record kind must match " + KIND));
