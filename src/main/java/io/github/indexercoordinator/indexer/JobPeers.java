@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  *
  * @param dependentsOf the enabled jobs that currently name a job, or {@code index:NAME}, in {@code after}
  * @param liveNodes reads the nodes that are up; fails if they are unknown
+ * @param youngerNodeMayRun reads whether a node that started after this one could start a job now
  * @param recentNodes the nodes that were up at the last health check, without a read
  * @param nodesWithAllStores those of them that reported no lock store as down
  * @param requiredStore the name of the optional lock store, if any, in which the runs of a job need a lease
@@ -24,6 +25,7 @@ public record JobPeers(
         RunSlots slots,
         Function<String, List<String>> dependentsOf,
         Supplier<Future<List<NodeProfile>>> liveNodes,
+        Function<IndexerSettings, Future<Boolean>> youngerNodeMayRun,
         Supplier<List<NodeProfile>> recentNodes,
         Supplier<List<NodeProfile>> nodesWithAllStores,
         Function<String, Optional<String>> requiredStore) {
@@ -33,6 +35,7 @@ public record JobPeers(
                 new RunSlots(() -> 0),
                 job -> List.of(),
                 () -> Future.failedFuture("the nodes are unknown"),
+                job -> Future.succeededFuture(false),
                 List::of,
                 List::of,
                 job -> Optional.empty());
@@ -42,6 +45,7 @@ public record JobPeers(
     public static JobPeers of(
             LiveConfiguration live,
             Supplier<Future<List<NodeProfile>>> liveNodes,
+            Function<IndexerSettings, Future<Boolean>> youngerNodeMayRun,
             Supplier<List<NodeProfile>> recentNodes,
             Supplier<List<NodeProfile>> nodesWithAllStores) {
         RunSlots slots = new RunSlots(() -> live.current().maxRuns());
@@ -50,6 +54,7 @@ public record JobPeers(
                 slots,
                 upstream -> dependents(live.current(), upstream),
                 liveNodes,
+                youngerNodeMayRun,
                 recentNodes,
                 nodesWithAllStores,
                 job -> Optional.of(MysqlLockStore.NAME)

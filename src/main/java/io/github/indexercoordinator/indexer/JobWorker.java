@@ -22,6 +22,7 @@ import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Grant;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockTerms;
@@ -93,6 +94,7 @@ public final class JobWorker {
     private final Timers timers;
     private final Executor context;
     private final RunSlots slots;
+    private final Duration createdAt;
     private final LedgerMemory memory = new LedgerMemory();
     private final UnreachableRuns unreachableRuns = new UnreachableRuns();
     private final PendingTriggers triggers;
@@ -117,6 +119,7 @@ public final class JobWorker {
         this.timers = timers;
         this.context = context;
         slots = resources.peers().slots();
+        createdAt = resources.clock().now();
         triggers = new PendingTriggers(resources, this::events, this::coveredBy);
         polls = new PollTimer(this::pollPolicy, this::race, timers, resources.clock(), resources.random());
         memory.waitFor(unreachableRuns);
@@ -255,7 +258,7 @@ public final class JobWorker {
     private void onRefused(RaceOutcome.Refused refused) {
         Duration headStart = setup.rule().delay();
         if (!headStart.isZero()) {
-            // The slot is stored, so it survives this node. Its trigger is answered by the race after the delay.
+            // The run is stored, so it survives this node. Its trigger is answered by the race after the delay.
             polls.schedule(policy -> policy.afterHeadStart(headStart));
             return;
         }
@@ -269,6 +272,9 @@ public final class JobWorker {
         memory.reconnects()
                 .recoveryLeft(setup.race().recoveryTime(), resources.clock().now())
                 .ifPresent(left -> polls.schedule(policy -> policy.afterRecovery(left)));
+        if (!resources.receivesEvents() && eligible() && isHeldByEarlierRun(refused)) {
+            polls.schedule(PollPolicy::whileAwaitingHandoff);
+        }
         if (waitsForStore()) {
             polls.schedule(PollPolicy::whileStoreIsMissing);
         }
@@ -276,6 +282,17 @@ public final class JobWorker {
             Duration nextReservation = setup.starvation().onGroupTaken(answer.ledger(), storeTime());
             polls.schedule(policy -> policy.atNextReservation(nextReservation));
         }
+    }
+
+    /** Whether the job's run is older than this worker, so that this node may be replacing the run's node. */
+    private boolean isHeldByEarlierRun(RaceOutcome.Refused refused) {
+        LastRun last = refused.answer().ledger().last();
+        Instant created = storeTime().minus(resources.clock().now().minus(createdAt));
+        return refused.holder()
+                        .filter(holder -> holder.ownerToken().equals(last.ownerToken()))
+                        .isPresent()
+                && last.info().kind() == RunKind.JOB
+                && last.info().startedAtMillis() < created.toEpochMilli();
     }
 
     private boolean waitsForStore() {
@@ -499,6 +516,8 @@ public final class JobWorker {
                 job,
                 resources,
                 requiredStore,
+                new HandoffWait(
+                        () -> resources.peers().youngerNodeMayRun().apply(job), () -> context.execute(this::race)),
                 this::draining,
                 () -> slots.acquire(id, () -> context.execute(this::onSlotAssigned)));
         Race race = new Race(

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies the {@link NodeProfile}, {@code maxRuns}, draining, the {@link HeadStart} and the {@link MissingStoreRule}
- * to {@link Decision}. A node that may not start a run decides as if a group's lock were taken, which stores the
- * trigger for any node that may. Used from the job's context.
+ * Applies the {@link NodeProfile}, {@code maxRuns}, draining, the {@link HeadStart}, the {@link HandoffWait} and the
+ * {@link MissingStoreRule} to {@link Decision}. A node that may not start a run decides as if a group's lock were
+ * taken, which stores the trigger for any node that may. Used from the job's context.
  */
 final class PlacementRule implements Race.Rule {
     private final Decision.Terms terms;
@@ -30,6 +30,7 @@ final class PlacementRule implements Race.Rule {
     private final BooleanSupplier handlerStillRunning;
     private final JobPeers peers;
     private final MissingStoreRule missingStore;
+    private final HandoffWait handoff;
     private final BooleanSupplier draining;
     private final BooleanSupplier acquireSlot;
     private Optional<QueueReason> obstacle = Optional.empty();
@@ -39,6 +40,7 @@ final class PlacementRule implements Race.Rule {
             IndexerSettings job,
             RunResources resources,
             Optional<String> requiredStore,
+            HandoffWait handoff,
             BooleanSupplier draining,
             BooleanSupplier acquireSlot) {
         this.terms = new Decision.Terms(
@@ -55,6 +57,7 @@ final class PlacementRule implements Race.Rule {
         missingStore = new MissingStoreRule(
                 requiredStore,
                 () -> hasFallback && hasOtherEligible(peers.nodesWithAllStores().get()));
+        this.handoff = handoff;
         this.draining = draining;
         this.acquireSlot = acquireSlot;
     }
@@ -66,9 +69,7 @@ final class PlacementRule implements Race.Rule {
         if (answer.kind() == Decision.Kind.SETTLED || answer.kind() == Decision.Kind.PAUSED) {
             missingStore.reset();
         }
-        delay = granted && mayLeaveToOthers(triggers)
-                ? headStartLeft(ledger, triggers.get(0), locks.readAt())
-                : Duration.ZERO;
+        delay = granted ? waitForOthers(ledger, triggers, locks.readAt()) : Duration.ZERO;
         obstacle = granted && delay.isZero() ? admit(ledger, locks) : Optional.empty();
         if (obstacle.isEmpty() && delay.isZero()) {
             return answer;
@@ -77,12 +78,21 @@ final class PlacementRule implements Race.Rule {
         return Decision.decide(ledger, triggers, locks.blocked(), terms, token);
     }
 
-    /** Only schedule slots are delayed, because every node that may run the job has the same one. */
+    private Duration waitForOthers(Ledger ledger, List<TriggerRequest> triggers, Duration now) {
+        if (!eligible || draining.getAsBoolean()) {
+            return Duration.ZERO;
+        }
+        if (HandoffWait.isHandoffTo(terms.node(), ledger)) {
+            handoff.start(ledger, now);
+            return handoff.left(now);
+        }
+        return mayLeaveToOthers(triggers) ? headStartLeft(ledger, triggers.get(0), now) : Duration.ZERO;
+    }
+
+    /** Of the triggers, only schedule slots are delayed, because every node that may run the job has the same one. */
     private boolean mayLeaveToOthers(List<TriggerRequest> triggers) {
         return !triggers.isEmpty()
                 && triggers.stream().allMatch(trigger -> trigger.source().equals(SchedulePoller.SOURCE))
-                && eligible
-                && !draining.getAsBoolean()
                 && hasOtherEligible(peers.recentNodes().get());
     }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     private static final Duration INTERVAL_WITHOUT_EVENTS = Duration.ofSeconds(3);
     private static final Duration INTERVAL_WHILE_STORE_IS_MISSING = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_WHILE_AWAITING_HANDOFF = Duration.ofSeconds(1);
 
     /** The longest that a job waits after a release, so that other jobs of its group can start first. */
     private static final Duration MAX_TURN = Duration.ofMillis(500);
@@ -100,7 +101,7 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         };
     }
 
-    /** This node has left a schedule slot to the others for this long. */
+    /** This node has left a run to the others for this long. */
     Poll afterHeadStart(Duration left) {
         return Poll.within(left, TURN_JITTER_MS);
     }
@@ -108,6 +109,11 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     /** No event reports that the store is back, that the other nodes have lost it too, or that their time is up. */
     Poll whileStoreIsMissing() {
         return Poll.within(INTERVAL_WHILE_STORE_IS_MISSING, LOCK_JITTER_MS);
+    }
+
+    /** Without events, a new node must find an interrupted run within the {@link HandoffWait} of the older nodes. */
+    Poll whileAwaitingHandoff() {
+        return Poll.within(INTERVAL_WHILE_AWAITING_HANDOFF, TURN_JITTER_MS);
     }
 
     Poll afterOperatorsChange() {

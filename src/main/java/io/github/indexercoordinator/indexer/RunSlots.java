@@ -76,7 +76,8 @@ public final class RunSlots {
         assigned.forEach(Runnable::run);
     }
 
-    private boolean hasRoom() {
+    /** Whether a further job could start now. */
+    public synchronized boolean hasRoom() {
         int max = limit.getAsInt();
         return max == 0 || holders.size() < max;
     }

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.JobPeers;
+import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.indexer.RunResources;
 import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.followup.FollowUpVerticle;
@@ -19,6 +20,7 @@ import io.github.indexercoordinator.magento.MagentoModule;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
+import io.github.indexercoordinator.monitor.fleet.members.NodeState;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.history.redis.LossReporter;
 import io.github.indexercoordinator.monitor.metrics.FleetMetrics;
@@ -37,7 +39,9 @@ import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.store.StoreHealth;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Context;
 import io.vertx.core.Deployable;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -81,6 +85,7 @@ final class Node implements StoreHealth.Listener {
     private final NodeMetrics metrics;
     final PingVerticle pings;
     private final FailedRuns failedRuns;
+    private final JobPeers peers;
     /** The stores connect on their own threads, and may report a change before the constructor has finished. */
     private final Promise<Void> constructed = Promise.promise();
 
@@ -111,7 +116,10 @@ final class Node implements StoreHealth.Listener {
                 stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));
         metrics = new NodeMetrics(meters, heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
-        fleet = new NodeMonitoring(vertx, live, servers, host, () -> jobs.get().retiring());
+        fleet = new NodeMonitoring(vertx, live, servers, host, () -> jobs.get().retiring(), this::state);
+        LiveNodeReader liveNodes = new LiveNodeReader(configuration, FleetSources.of(servers.stores()));
+        peers = JobPeers.of(
+                live, liveNodes::read, liveNodes::youngerNodeMayRun, this::recentNodes, this::nodesWithAllStores);
         fleet.monitor().subscribe(new FleetMetrics(meters, fleet.monitor(), metrics.successes())::update);
         fleet.monitor()
                 .subscribe(report -> fleet.monitor()
@@ -202,11 +210,25 @@ final class Node implements StoreHealth.Listener {
                 stores.sessions(),
                 magento.plans(),
                 takeover.map(EarlyTakeover::tracker).orElse(RunTracker.NONE),
-                JobPeers.of(
-                        live,
-                        new LiveNodeReader(configuration, FleetSources.of(servers.stores()))::read,
-                        this::recentNodes,
-                        this::nodesWithAllStores));
+                peers);
+    }
+
+    private NodeState state() {
+        if (readiness.phase() != NodePhase.RUNNING) {
+            return NodeState.DRAINING;
+        }
+        if (!readiness.isReadyOrSubscribing()) {
+            return NodeState.UNREADY;
+        }
+        return peers.slots().hasRoom() ? NodeState.READY : NodeState.FULL;
+    }
+
+    /** Gives the notifiers the results of the last runs, whose jobs may exist on no other node. Never fails. */
+    Future<?> evaluateLastRuns(Context caller) {
+        if (live.current().notifications().targets().isEmpty() || !readiness.canLock()) {
+            return Future.succeededFuture();
+        }
+        return fleet.monitor().evaluateNow(caller);
     }
 
     private List<NodeProfile> nodesWithAllStores() {
@@ -228,7 +250,7 @@ final class Node implements StoreHealth.Listener {
     }
 
     List<Deployable> triggerSources() {
-        List<Deployable> sources = new ArrayList<>(triggers.verticles());
+        List<Deployable> sources = new ArrayList<>(triggers.verticles(fleet::isScheduleOutdated));
         sources.addAll(magento.watches(
                 triggers.newIntake(),
                 fleet.localProblems(),

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.host.HostName;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
@@ -11,9 +12,11 @@ import io.github.indexercoordinator.monitor.fleet.LocalProblems;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
+import io.github.indexercoordinator.monitor.fleet.members.NodeState;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.poll.FleetMonitor;
 import io.github.indexercoordinator.monitor.poll.LocalNode;
+import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.SkippedRecordRule;
 import io.github.indexercoordinator.node.doctor.CommandChecks;
 import io.github.indexercoordinator.node.doctor.Finding;
@@ -27,6 +30,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -42,13 +47,15 @@ final class NodeMonitoring {
     private final FleetMonitor monitor;
     private final ForeignMessages foreignMessages;
     private List<String> loggedWarnings = List.of();
+    private volatile Set<String> outdatedSchedules = Set.of();
 
     NodeMonitoring(
             Vertx vertx,
             LiveConfiguration live,
             Servers servers,
             HostResources host,
-            Supplier<List<RemovedJob>> retiring) {
+            Supplier<List<RemovedJob>> retiring,
+            Supplier<NodeState> state) {
         this.live = live;
         this.retiring = retiring;
 
@@ -60,9 +67,11 @@ final class NodeMonitoring {
                 role -> new StoreAddresses(live.current()).clientName(role),
                 job -> vertx.executeBlocking(() -> live.redactor().redact(startFault(job)), false),
                 retiring,
-                () -> HandlerHost.availableIn(host.launcher()));
+                () -> HandlerHost.availableIn(host.launcher()),
+                state);
         monitor = new FleetMonitor(live, FleetSources.of(servers.stores()), node, host.clock());
         monitor.subscribe(report -> logNewWarnings());
+        monitor.subscribe(this::updateOutdatedSchedules);
         monitor.subscribe(report -> monitor.snapshot().stream()
                 .flatMap(fleet -> fleet.queuedWithoutEvent().stream())
                 .forEach(job -> IndexerVerticle.ledgerChanged(vertx.eventBus(), job)));
@@ -100,6 +109,29 @@ final class NodeMonitoring {
         return foreignMessages;
     }
 
+    /** Whether this node is draining, and its successor has changed or removed the job's schedule. Thread-safe. */
+    boolean isScheduleOutdated(String job) {
+        return outdatedSchedules.contains(job);
+    }
+
+    private void updateOutdatedSchedules(HealthReport report) {
+        if (monitor.snapshot().flatMap(FleetSnapshot::nodes).isEmpty()) {
+            return; // A store outage is no evidence that the successor has gone.
+        }
+        Set<String> outdated = report.succession().rescheduled();
+        if (outdated.equals(outdatedSchedules)) {
+            return;
+        }
+        outdatedSchedules = outdated;
+        if (outdated.isEmpty()) {
+            LOG.info("this draining node follows all of its schedules again");
+        } else {
+            LOG.info(
+                    "a newer node has rescheduled or removed these jobs, so this node does not schedule them: {}",
+                    String.join(", ", new TreeSet<>(outdated)));
+        }
+    }
+
     /** The configured jobs, followed by the removed ones that are still running. */
     Map<String, IndexerSettings> visibleJobs() {
         Map<String, IndexerSettings> jobs = new LinkedHashMap<>(live.jobs());
@@ -114,7 +146,7 @@ final class NodeMonitoring {
     }
 
     private static String startFault(IndexerSettings job) {
-        return new CommandChecks(System.getenv().getOrDefault("PATH", ""), System.getProperty("user.name", "?"))
+        return new CommandChecks(System.getenv().getOrDefault("PATH", ""), ThisUser.nameOrUid())
                 .of(List.of(job)).stream()
                         .filter(finding -> finding.grade() == Finding.Grade.PROBLEM)
                         .map(Finding::what)

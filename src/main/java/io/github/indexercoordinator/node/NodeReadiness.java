@@ -11,10 +11,26 @@ final class NodeReadiness implements Readiness {
     private final StoreConnections stores;
     private final List<RedisTriggerVerticle> subscriptions;
     private volatile NodePhase phase = NodePhase.RUNNING;
+    private volatile boolean started;
 
     NodeReadiness(StoreConnections stores, List<RedisTriggerVerticle> subscriptions) {
         this.stores = stores;
         this.subscriptions = subscriptions;
+    }
+
+    /** Records that the node has published its first heartbeat, or has given up waiting for that. */
+    void started() {
+        started = true;
+    }
+
+    /** A rollout stops an old node as soon as this one is ready, so the other nodes must know of it by then. */
+    @Override
+    public List<String> whyNotReady() {
+        List<String> reasons = Readiness.super.whyNotReady();
+        if (reasons.isEmpty() && !started) {
+            return List.of("the node is starting");
+        }
+        return reasons;
     }
 
     void enter(NodePhase next) {
@@ -31,10 +47,22 @@ final class NodeReadiness implements Readiness {
         List<String> missing = stores.health().whyUnavailable(stores.locks());
         boolean subscribed = subscriptions.stream().anyMatch(RedisTriggerVerticle::isSubscribed);
         // With Redlock, one subscription suffices during an outage, but not while the others are still being opened.
-        boolean starting =
-                subscriptions.stream().anyMatch(source -> !source.firstAttempt().isComplete());
+        boolean starting = isSubscribing();
         return missing.isEmpty() && (starting || (stores.redis().isAnyUp() && !subscribed))
                 ? List.of("the subscription to the trigger channel is not confirmed")
                 : missing;
+    }
+
+    boolean canLock() {
+        return stores.health().whyUnavailable(stores.locks()).isEmpty();
+    }
+
+    /** For the heartbeat, which would otherwise say "unready" for seconds after the first probe has passed. */
+    boolean isReadyOrSubscribing() {
+        return (isSubscribing() && canLock()) || reasons().isEmpty();
+    }
+
+    private boolean isSubscribing() {
+        return subscriptions.stream().anyMatch(source -> !source.firstAttempt().isComplete());
     }
 }

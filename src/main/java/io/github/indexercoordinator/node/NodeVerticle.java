@@ -207,6 +207,7 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(checked -> deploy(node.fleet.monitor(), NodeMonitoring.deployment(), reporters))
                 .compose(deployed -> node.stores.checkLibraries())
                 .onSuccess(checked -> {
+                    node.readiness.started();
                     registerInVertx();
                     // Not earlier, or a failed start would also be logged as an outage.
                     if (logsProblems) {
@@ -310,6 +311,7 @@ public final class NodeVerticle extends VerticleBase {
             return Future.succeededFuture();
         }
         node.readiness.enter(NodePhase.DRAINING);
+        node.fleet.monitor().wakeNow();
         // Follow-ups are already stored. Queuing one here would hide it from the other nodes' frequent follow-up polls.
         Future<?> followUpsStopped = undeployAll(followUps);
         // Without a lock store, a stored trigger would be lost with this process, so triggers are refused at once.
@@ -322,6 +324,7 @@ public final class NodeVerticle extends VerticleBase {
                 .eventually(jobs::stop)
                 .andThen(stopped -> node.takeover.ifPresent(EarlyTakeover::close))
                 .eventually(() -> node.history.close(context))
+                .eventually(() -> node.evaluateLastRuns(context))
                 .eventually(() -> undeployAll(reporters))
                 .eventually(() -> withSocket(node, LocalSocket::close))
                 .eventually(node.events::close)

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Builds the verticles through which a node receives triggers: the event bus, Redis pub/sub and the schedules. */
@@ -90,11 +91,12 @@ final class TriggerSources {
                 foreignMessages::accept);
     }
 
-    List<Deployable> verticles() {
+    /** @param outdated whether a job's schedule must not trigger it now */
+    List<Deployable> verticles(Predicate<String> outdated) {
         List<Deployable> verticles = new ArrayList<>();
         verticles.add(new EventBusTriggerVerticle(parser, newIntake(DECISION_TIMEOUT)));
         verticles.addAll(subscriptions);
-        verticles.add(new ScheduleVerticle(live, newIntake(DECISION_TIMEOUT), wallClock));
+        verticles.add(new ScheduleVerticle(live, outdated, newIntake(DECISION_TIMEOUT), wallClock));
         return verticles;
     }
 

@@ -198,6 +198,7 @@ final class FallbackFleet {
                             none.slots(),
                             none.dependentsOf(),
                             none.liveNodes(),
+                            none.youngerNodeMayRun(),
                             none.recentNodes(),
                             () -> reportingBothStores.stream()
                                     .map(NodeProfile::withoutHandlers)

@@ -256,6 +256,7 @@ final class InternalErrorTest {
                     return List.of();
                 },
                 () -> Future.failedFuture("unknown"),
+                JobPeers.none().youngerNodeMayRun(),
                 List::of,
                 List::of,
                 job -> {

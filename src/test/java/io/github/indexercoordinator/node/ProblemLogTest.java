@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.testing.LogCapture;
 import java.time.Instant;
@@ -46,6 +47,7 @@ final class ProblemLogTest {
                 problem -> {
                     throw new AssertionError("no resolution is needed");
                 },
-                problem -> Optional.empty()));
+                problem -> Optional.empty(),
+                Succession.NONE));
     }
 }

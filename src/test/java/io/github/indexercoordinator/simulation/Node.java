@@ -338,6 +338,7 @@ final class Node {
                 fleet.followsUp() ? new RunSlots(() -> 1) : none.slots(),
                 job -> fleet.followsUp() && job.equals("a") ? List.of("b") : List.of(),
                 none.liveNodes(),
+                none.youngerNodeMayRun(),
                 none.recentNodes(),
                 none.nodesWithAllStores(),
                 job -> Optional.of("mysql").filter(store -> fleet.needsMysqlLease()));

@@ -75,6 +75,7 @@ public final class VirtualFleet {
     private final Function<Configuration, RunPlans> plans;
 
     private Optional<DatabaseSessions> database = Optional.empty();
+    private Function<String, Future<Boolean>> youngerNodeMayRun = node -> Future.succeededFuture(false);
 
     public VirtualFleet(Path folder) {
         this(
@@ -95,6 +96,11 @@ public final class VirtualFleet {
     /** Gives the nodes that start from now on this database server. */
     public void useDatabase(DatabaseSessions server) {
         database = Optional.of(server);
+    }
+
+    /** Sets what a node with the given name finds when it reads the members before a handoff. */
+    public void youngerNodeMayRun(Function<String, Future<Boolean>> read) {
+        youngerNodeMayRun = read;
     }
 
     public void start(String yaml, String... names) throws Exception {
@@ -302,7 +308,12 @@ public final class VirtualFleet {
                     database,
                     plans.apply(configuration),
                     RunTracker.NONE,
-                    JobPeers.of(live, () -> Future.succeededFuture(profiles()), VirtualFleet.this::profiles, List::of));
+                    JobPeers.of(
+                            live,
+                            () -> Future.succeededFuture(profiles()),
+                            job -> youngerNodeMayRun.apply(node),
+                            VirtualFleet.this::profiles,
+                            List::of));
         }
     }
 }

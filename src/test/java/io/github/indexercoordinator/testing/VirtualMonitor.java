@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.LocalProblems;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.members.NodeState;
 import io.github.indexercoordinator.monitor.notify.RecordingNotifier;
 import io.github.indexercoordinator.monitor.poll.LocalNode;
 import io.github.indexercoordinator.monitor.poll.PollerBridge;
@@ -84,7 +85,8 @@ public final class VirtualMonitor {
                 role -> role,
                 job -> Future.succeededFuture(""),
                 List::of,
-                Set::of);
+                Set::of,
+                () -> NodeState.READY);
         return new PollerBridge(live, sources, node, time);
     }
 

@@ -27,9 +27,12 @@ final class Incident {
     /** How long after its end a problem is still sent to a target that has not received it. */
     private static final Duration SENT_AFTER_END = Duration.ofHours(24);
 
+    /** The longest that a message is held back, unless its problem flaps. */
+    static final Duration SETTLING_TIME = Duration.ofSeconds(5);
+
     /** How long a problem must be absent to count as resolved, by the number of flaps. */
     private static final List<Duration> RESOLVE_DELAYS =
-            List.of(Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ofMinutes(30));
+            List.of(SETTLING_TIME, Duration.ofMinutes(1), Duration.ofMinutes(30));
 
     /** A severity that keeps changing is announced at most this often. */
     private static final Duration SEVERITY_MEMORY = Duration.ofMinutes(30);
@@ -110,6 +113,16 @@ final class Incident {
     /** How the problem has ended; empty while it exists. */
     Optional<Ending> ending() {
         return ending;
+    }
+
+    /** Whether this copy in memory knows more than the stored one, which a different sender may have written. */
+    boolean supersedes(Incident stored) {
+        String runId = problem.notes().runId();
+        boolean sentByOther = phase == Phase.NEW
+                && stored.phase == Phase.OPEN
+                && !runId.isEmpty()
+                && runId.equals(stored.problem.notes().runId());
+        return !sentByOther && phaseAt.isAfter(stored.phaseAt);
     }
 
     /** Whether this incident is about an earlier event of the same kind and subject. */

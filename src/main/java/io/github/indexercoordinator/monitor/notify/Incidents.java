@@ -28,10 +28,7 @@ final class Incidents {
     /** Adds the stored incidents. One in memory stays if it is newer, because the store may have lost data. */
     void restore(Collection<Incident> stored) {
         stored.forEach(incident -> byKey.merge(
-                incident.problem().key(),
-                incident,
-                (known, read) ->
-                        known.progress().phaseAt().isAfter(read.progress().phaseAt()) ? known : read));
+                incident.problem().key(), incident, (known, read) -> known.supersedes(read) ? known : read));
     }
 
     void clear() {

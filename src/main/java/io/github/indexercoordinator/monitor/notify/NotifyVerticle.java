@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ public final class NotifyVerticle extends VerticleBase {
 
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+    private static final Duration LAST_RESULTS_LIMIT = Duration.ofSeconds(3);
 
     private final LiveConfiguration configuration;
     private final HealthFeed health;
@@ -142,10 +144,27 @@ public final class NotifyVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         stopped = true;
-        closeChannelsExcept(List.of());
         unsubscribe.run();
-        return Future.join(
-                        notifiers.values().stream().map(TargetNotifier::close).toList())
+        Optional<HealthReport> last =
+                health.latest().filter(report -> !report.succession().ranHere().isEmpty());
+        if (last.isEmpty()) {
+            return handOver(TargetNotifier::close);
+        }
+        return sendLastResults(last.get()).compose(sent -> handOver(TargetNotifier::resign));
+    }
+
+    private Future<?> sendLastResults(HealthReport report) {
+        List<Future<Void>> deliveries = new ArrayList<>();
+        notifiers.forEach((target, notifier) -> deliveries.add(
+                notifier.sendLastResults(report, new Routing(target.filter(), configuration.current()))));
+        return Future.join(deliveries)
+                .timeout(LAST_RESULTS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .otherwiseEmpty();
+    }
+
+    private Future<?> handOver(Function<TargetNotifier, Future<?>> action) {
+        closeChannelsExcept(List.of());
+        return Future.join(notifiers.values().stream().map(action).toList())
                 .timeout(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .otherwiseEmpty();
     }

@@ -1,18 +1,22 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.store.records.SharedRecord;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /**
  * Elects the one node that sends to a target. A sender that cannot deliver offers its role, but keeps it until a
  * different node takes it, so that problems are observed without a gap. Two senders at once only cause a duplicate
- * message, so the election needs no fencing. Call one method at a time.
+ * message, so the election needs no fencing. A draining sender offers its role in the same way, but only to the nodes
+ * that it names. Call one method at a time.
  */
 final class SenderElection {
     private static final String KIND = "notify-sender";
@@ -24,6 +28,7 @@ final class SenderElection {
 
     private final SharedRecords records;
     private final String targetId;
+    private final String node;
     private final String instance = UUID.randomUUID().toString();
 
     /** When the record of a different sender would expire. If it is missing before then, the store has lost it. */
@@ -44,12 +49,14 @@ final class SenderElection {
      *
      * @param offers whether a different node should take over, if this one is the sender
      * @param accepts whether this node takes an offered role
+     * @param nextSenders the nodes that should take over even without an offer, if this one is the sender
      */
-    record Candidate(DeliveryFaults faults, boolean offers, boolean accepts) {}
+    record Candidate(DeliveryFaults faults, boolean offers, boolean accepts, List<String> nextSenders) {}
 
-    SenderElection(SharedRecords records, String targetId) {
+    SenderElection(SharedRecords records, String targetId, String node) {
         this.records = records;
         this.targetId = targetId;
+        this.node = node;
         records.validate(KIND, sender -> sender.getValue("instance") instanceof String);
     }
 
@@ -67,6 +74,9 @@ final class SenderElection {
 
     private Future<Result> renew(SharedRecord own, Candidate self) {
         JsonObject next = toJson(self.faults, self.offers);
+        if (!self.nextSenders.isEmpty()) {
+            next.put("nextSenders", new JsonArray(self.nextSenders));
+        }
         boolean current = own.value().equals(next) && own.age().compareTo(RENEWAL_AGE) < 0;
         return (current ? Future.succeededFuture(true) : records.replace(KIND, targetId, own.version(), next, TTL))
                 .map(kept -> new Result(kept ? Role.SENDER : Role.FOLLOWER, Optional.empty()));
@@ -78,9 +88,20 @@ final class SenderElection {
                 : DeliveryFaults.NONE;
         boolean resigned = Boolean.TRUE.equals(other.value().getValue("resigned"));
         otherExpiresAt = resigned ? now : now.plus(TTL).minus(other.age());
-        return resigned || (self.accepts && Boolean.TRUE.equals(other.value().getValue("offered")))
+        return resigned || (self.accepts && isOfferedToThisNode(other))
                 ? claim(other.version(), faults, Optional.of(faults))
                 : Future.succeededFuture(new Result(Role.FOLLOWER, Optional.of(faults)));
+    }
+
+    private boolean isOfferedToThisNode(SharedRecord sender) {
+        JsonFields fields = new JsonFields(sender.value());
+        return fields.flag("offered")
+                || fields.list("nextSenders", String.class).contains(node);
+    }
+
+    /** Takes the role from any node. That node notices it before its next message, and later reloads the incidents. */
+    Future<Void> preempt(DeliveryFaults faults) {
+        return records.put(KIND, targetId, toJson(faults, /* offered= */ false), TTL);
     }
 
     private Future<Result> claim(long version, DeliveryFaults faults, Optional<DeliveryFaults> stored) {

@@ -14,8 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,10 @@ final class TargetNotifier {
     private boolean sender;
     private boolean loaded;
     private boolean offering;
+    private List<String> nextSenders = List.of();
+
+    /** The problems of removed jobs that this draining node has last added to the incidents. */
+    private Set<RunProblem> ownProblems = Set.of();
 
     /** The stores that were down in the last report although others were up. */
     private List<String> missingStores = List.of();
@@ -64,6 +70,8 @@ final class TargetNotifier {
     /** Not passed on to the next sender, because the mails stay on this node. */
     private volatile DeliveryFaults waitingMail = DeliveryFaults.NONE;
 
+    private record RunProblem(Problem.Key key, String runId) {}
+
     /** @param details adds the details of failed runs to a message; never fails */
     TargetNotifier(
             Channel channel,
@@ -72,7 +80,7 @@ final class TargetNotifier {
             String node,
             InstantSource clock) {
         this.channel = channel;
-        this.election = new SenderElection(records, channel.id());
+        this.election = new SenderElection(records, channel.id(), node);
         this.store = new IncidentStore(records, channel.id());
         this.silences = new Silences(records);
         this.details = details;
@@ -91,16 +99,21 @@ final class TargetNotifier {
         reloadIfStoreReturned(report);
         outage.observe(report, wanted.and(problem -> report.quorumLost() && problem.is(ProblemKind.STORE_DOWN)), now);
         if (sender && !report.quorumLost()) {
-            store.incidents().observe(report, wanted, now);
-            if (channel.readByPeople()) {
-                store.incidents().withholdReplaced(now);
-            }
+            observe(report, wanted, now);
         }
         channel.mail().ifPresent(this::retryIfDue);
         if (cycle.isComplete()) {
             cycle = sendNext(outage, remind)
-                    .compose(sent -> report.quorumLost() ? Future.<Void>succeededFuture() : sendForFleet(remind))
+                    .compose(sent -> sendForRemovedJobs(report, wanted))
+                    .compose(sent -> sendForFleet(report, remind))
                     .onFailure(cause -> LOG.debug("the notification state is unavailable", cause));
+        }
+    }
+
+    private void observe(HealthReport report, Predicate<Problem> wanted, Instant now) {
+        store.incidents().observe(report, wanted, now);
+        if (channel.readByPeople()) {
+            store.incidents().withholdReplaced(now);
         }
     }
 
@@ -128,11 +141,56 @@ final class TargetNotifier {
         missingStores = report.quorumLost() ? List.of() : down;
     }
 
-    private Future<Void> sendForFleet(Duration remind) {
+    /** A successor cannot judge a job that it lacks, so the draining node sends the result of its own run. */
+    private Future<Void> sendForRemovedJobs(HealthReport report, Predicate<Problem> wanted) {
+        Predicate<String> jobs = report.succession()::isLastRunOfRemoved;
+        Set<RunProblem> current = Stream.concat(report.problems().stream(), report.occurrences().stream())
+                .filter(problem -> jobs.test(problem.subject()) && !problem.quiet() && wanted.test(problem))
+                .map(problem -> new RunProblem(problem.key(), problem.notes().runId()))
+                .collect(Collectors.toSet());
+        if (current.equals(ownProblems) || report.quorumLost()) {
+            return Future.succeededFuture();
+        }
+        return election.preempt(faults).compose(taken -> store.load()).compose(read -> {
+            sender = true;
+            loaded = true;
+            setOffering(false);
+            ownProblems = current;
+            return sendAtOnce(report, wanted, jobs);
+        });
+    }
+
+    /** The incidents are stored first, so that the next sender repeats a delivery that does not finish here. */
+    private Future<Void> sendAtOnce(HealthReport report, Predicate<Problem> wanted, Predicate<String> jobs) {
+        Instant now = clock.instant();
+        Instant settled = now.plus(Incident.SETTLING_TIME);
+        Predicate<Problem> selected = problem -> jobs.test(problem.subject());
+        observe(report, wanted, now);
+        Future<Void> sent = store.save(now).otherwiseEmpty();
+        for (Notification.Status status : Notification.Status.values()) {
+            List<Notification.Item> due = store.incidents().due(status, settled, Duration.ZERO).stream()
+                    .filter(item -> selected.test(item.problem()))
+                    .toList();
+            if (!due.isEmpty() && !now.isBefore(notBefore)) {
+                sent = sent.compose(previous -> deliver(new Notification(status, due), store.incidents()));
+            }
+        }
+        return sent.compose(delivered -> store.save(clock.instant()));
+    }
+
+    private Future<Void> sendForFleet(HealthReport report, Duration remind) {
+        if (report.quorumLost()) {
+            return Future.succeededFuture();
+        }
+        if (!nextSenders.equals(report.succession().nextSenders())) {
+            nextSenders = report.succession().nextSenders();
+            electedAt = Instant.EPOCH;
+        }
         if (next(store.incidents(), remind).isPresent()) {
             // Only one node may make the attempt, so an offer is withdrawn and the election is held again. After a
             // network split, each side still has its own sender.
             setOffering(false);
+            nextSenders = List.of();
         }
         boolean hasObserved = sender;
         return elect().compose(elected -> {
@@ -141,7 +199,7 @@ final class TargetNotifier {
             }
             // A failed write must not suppress the message: a duplicate is better than silence.
             return store.save(clock.instant())
-                    .transform(saved -> offering ? Future.<Void>succeededFuture() : sendUnlessSilenced(remind))
+                    .transform(saved -> isOffered() ? Future.<Void>succeededFuture() : sendUnlessSilenced(remind))
                     .compose(sent -> store.save(clock.instant()));
         });
     }
@@ -158,6 +216,10 @@ final class TargetNotifier {
         });
     }
 
+    private boolean isOffered() {
+        return offering || !nextSenders.isEmpty();
+    }
+
     private void setOffering(boolean offer) {
         offering = offer;
         electedAt = Instant.EPOCH;
@@ -169,7 +231,7 @@ final class TargetNotifier {
             return Future.succeededFuture();
         }
         boolean rested = now.isAfter(failedAt.plus(REST_AFTER_FAILURE));
-        return election.elect(new SenderElection.Candidate(faults, offering, rested), now)
+        return election.elect(new SenderElection.Candidate(faults, offering, rested, nextSenders), now)
                 .compose(result -> {
                     result.stored().ifPresent(stored -> faults = stored);
                     loaded &= result.role() == SenderElection.Role.SENDER;
@@ -204,7 +266,10 @@ final class TargetNotifier {
         if (due.isEmpty()) {
             return Future.succeededFuture();
         }
-        Notification all = due.get();
+        return deliver(due.get(), incidents);
+    }
+
+    private Future<Void> deliver(Notification all, Incidents incidents) {
         Stream<Notification> messages = all.items().size() >= channel.smallestBatch()
                 ? Stream.of(all)
                 : all.items().stream().map(item -> new Notification(all.status(), List.of(item)));
@@ -268,8 +333,29 @@ final class TargetNotifier {
                 .toList();
     }
 
+    /** Sends the results of a replaced node's last runs, because its successor may lack their jobs or this target. */
+    Future<Void> sendLastResults(HealthReport report, Predicate<Problem> wanted) {
+        return cycle.transform(finished -> sendForRemovedJobs(report, wanted))
+                .compose(sent -> {
+                    nextSenders = List.of();
+                    setOffering(false);
+                    return elect();
+                })
+                .compose(elected -> {
+                    if (!sender) {
+                        return Future.succeededFuture();
+                    }
+                    return sendAtOnce(report, wanted, report.succession().ranHere()::contains);
+                });
+    }
+
+    /** Hands the target over to a different node, even during a delivery. */
+    Future<Boolean> resign() {
+        return election.resign(faults);
+    }
+
     /** Finishes the delivery in progress, then hands the target over to a different node. */
     Future<?> close() {
-        return cycle.transform(finished -> election.resign(faults)).otherwise(false);
+        return cycle.transform(finished -> resign()).otherwise(false);
     }
 }

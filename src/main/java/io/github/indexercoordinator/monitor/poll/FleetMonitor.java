@@ -61,6 +61,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
     private Future<?> round = Future.succeededFuture();
     private Timers.Timer timer = () -> {};
     private Duration earliestRound = Duration.ZERO;
+    private boolean skipsPause;
 
     /** A snapshot and the problems found in it. */
     public record Evaluation(FleetSnapshot snapshot, HealthReport report) {}
@@ -130,15 +131,36 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
      * slow. Completes on the given context.
      */
     public Future<Evaluation> refresh(Context caller) {
-        CompletableFuture<Evaluation> result = requireNonNull(
-                        requested.updateAndGet(shared -> shared == null ? new CompletableFuture<>() : shared))
-                .copy();
+        CompletableFuture<Evaluation> result = requestRound();
         wake();
         return Future.fromCompletionStage(
                 latest.map(last ->
                                 result.completeOnTimeout(last, MAX_WAIT_FOR_REFRESH.toMillis(), TimeUnit.MILLISECONDS))
                         .orElse(result),
                 caller);
+    }
+
+    /** Completes on the given context after a new evaluation, or after a moment if the stores are slow. Never fails. */
+    public Future<?> evaluateNow(Context caller) {
+        if (!running) {
+            return Future.succeededFuture();
+        }
+        CompletableFuture<Evaluation> result = requestRound();
+        wakeNow();
+        return bounded(Future.fromCompletionStage(result, caller));
+    }
+
+    private CompletableFuture<Evaluation> requestRound() {
+        return requireNonNull(requested.updateAndGet(shared -> shared == null ? new CompletableFuture<>() : shared))
+                .copy();
+    }
+
+    /** Starts the next round without the usual pause. Only for rare changes, such as the start of a drain. */
+    public void wakeNow() {
+        onContext(() -> {
+            skipsPause = true;
+            schedule();
+        });
     }
 
     /** Receives this node's own events. */
@@ -177,7 +199,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         if (running && round.isComplete()) {
             timer.cancel();
             Duration delay = woken.get() ? earliestRound.minus(clock.now()) : INTERVAL;
-            timer = new VertxTimers(vertx).after(delay, this::runRound);
+            timer = new VertxTimers(vertx).after(skipsPause ? Duration.ZERO : delay, this::runRound);
         }
     }
 
@@ -186,6 +208,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
             return;
         }
         woken.set(false);
+        skipsPause = false;
         Optional<CompletableFuture<Evaluation>> client = Optional.ofNullable(requested.getAndSet(null));
         Duration started = clock.now();
         round = Future.succeededFuture()

@@ -12,6 +12,7 @@ import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry.LastRecord;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
+import io.github.indexercoordinator.monitor.fleet.members.NodeState;
 import io.github.indexercoordinator.monitor.fleet.members.SettingsExchange;
 import io.github.indexercoordinator.monitor.fleet.snapshot.Expectations;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -72,6 +73,7 @@ final class FleetPoller {
     private String publishedHash = "";
     private boolean expectationsDue;
     private boolean historyRead;
+    private boolean hasLeft;
 
     FleetPoller(LiveConfiguration live, FleetSources sources, LocalNode node, BootClock clock) {
         this.live = live;
@@ -115,7 +117,8 @@ final class FleetPoller {
             publishedHash = "";
             repairs.storesChanged();
         } else if (age.compareTo(Membership.HEARTBEAT) < 0 && isSettled() && !self.hasNews(configuration, database)) {
-            return age.compareTo(maxAge) < 0
+            // A draining node must notice its successor soon.
+            return age.compareTo(maxAge) < 0 && !isDraining()
                     ? Future.succeededFuture()
                     : readNodes(configuration).otherwiseEmpty();
         }
@@ -142,6 +145,10 @@ final class FleetPoller {
         return due ? heartbeat(Duration.ZERO) : Future.succeededFuture();
     }
 
+    private boolean isDraining() {
+        return node.state().get() == NodeState.DRAINING;
+    }
+
     private boolean isSettled() {
         return nodes.isPresent() && stores.stores().stream().allMatch(StoreStatus::isUp);
     }
@@ -161,6 +168,9 @@ final class FleetPoller {
                         registry.find(configuration.node()).onSuccess(this::onOwnRecord),
                         publishSettings(configuration))
                 .compose(ready -> {
+                    if (hasLeft) {
+                        return Future.succeededFuture(); // A slow round must not register a stopped node again.
+                    }
                     Member heartbeat = self.heartbeat(configuration, database);
                     String connection = node.connectionName().apply(database.isEmpty() ? "looks" : "looks/" + database);
                     return registry.publish(heartbeat, connection).onSuccess(written -> self.published(heartbeat));
@@ -238,7 +248,8 @@ final class FleetPoller {
             return Future.succeededFuture(jobs.markUnread(all));
         }
         Duration jobsMaxAge = receivesEvents() ? maxAge : Collections.min(List.of(maxAge, MAX_AGE_WITHOUT_EVENTS));
-        boolean update = expectationsDue;
+        // A draining node would overwrite what its successor expects.
+        boolean update = expectationsDue && !isDraining();
         Future<?> loaded = update ? expectations.load() : Future.succeededFuture();
         return Future.join(loaded, readHistoryOnce())
                 .transform(prepared -> jobs.read(all, stores.now(), jobsMaxAge))
@@ -288,6 +299,7 @@ final class FleetPoller {
 
     /** Removes this node from the membership. */
     Future<?> leave() {
+        hasLeft = true;
         return registry.remove(live.current().node(), stores.now());
     }
 }

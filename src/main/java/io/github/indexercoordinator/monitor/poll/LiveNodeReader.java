@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.poll;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -17,9 +18,12 @@ import java.util.stream.Stream;
 public final class LiveNodeReader {
     private static final long TIMEOUT_SECONDS = 1;
 
+    /** A handoff waits no longer than this, and an older read is not worth sharing. */
+    private static final long SHARED_SECONDS = 2;
+
     private final Configuration configuration;
     private final FleetSources sources;
-    private Future<List<NodeProfile>> reading = Future.succeededFuture(List.of());
+    private Future<FleetSnapshot> reading = Future.failedFuture("not read yet");
 
     public LiveNodeReader(Configuration configuration, FleetSources sources) {
         this.configuration = configuration;
@@ -27,12 +31,21 @@ public final class LiveNodeReader {
     }
 
     /** The nodes that are or may be up. Fails if they are unknown. */
-    public synchronized Future<List<NodeProfile>> read() {
+    public Future<List<NodeProfile>> read() {
+        return readFleet().compose(this::profiles).timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Whether a node that started after this one is known to be able to start the job now. */
+    public Future<Boolean> youngerNodeMayRun(IndexerSettings job) {
+        return readFleet()
+                .map(fleet -> fleet.nodes()
+                        .filter(nodes -> nodes.youngerNodeMayRun(configuration.node(), job))
+                        .isPresent());
+    }
+
+    private synchronized Future<FleetSnapshot> readFleet() {
         if (reading.isComplete()) {
-            reading = new FleetReader(configuration, sources)
-                    .read(List.of())
-                    .compose(this::profiles)
-                    .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            reading = new FleetReader(configuration, sources).read(List.of()).timeout(SHARED_SECONDS, TimeUnit.SECONDS);
         }
         return reading;
     }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.poll;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.monitor.fleet.LocalProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
+import io.github.indexercoordinator.monitor.fleet.members.NodeState;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
@@ -25,4 +26,5 @@ public record LocalNode(
         UnaryOperator<String> connectionName,
         Function<IndexerSettings, Future<String>> startFault,
         Supplier<List<RemovedJob>> retiring,
-        Supplier<Set<String>> handlers) {}
+        Supplier<Set<String>> handlers,
+        Supplier<NodeState> state) {}

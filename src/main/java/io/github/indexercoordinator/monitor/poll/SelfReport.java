@@ -186,7 +186,8 @@ final class SelfReport {
                 new TreeMap<>(missed),
                 new TreeMap<>(startFaults),
                 removed.watched(),
-                node.handlers().get());
+                node.handlers().get(),
+                node.state().get());
         return new Member(name, node.version(), node.host(), configuration.hash(), database, now, Optional.of(report));
     }
 }

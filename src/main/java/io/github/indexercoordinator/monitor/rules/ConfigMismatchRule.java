@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * A node's shared settings differ from those of the majority, or from a file that no node has loaded yet. Critical
- * only if a setting that affects locking differs.
+ * only if a setting that affects locking differs. A draining node cannot reload, so it is reported only in that case.
  */
 final class ConfigMismatchRule extends NodeRule {
     /** Configurations are expected to differ during a rolling reload or restart. */
@@ -34,7 +34,9 @@ final class ConfigMismatchRule extends NodeRule {
         List<Member> compared = nodes.live().stream()
                 .filter(node -> !node.configuration().isEmpty() && !node.usesOtherDatabase(fleet.database()))
                 .toList();
-        Optional<Member> reference = majority(compared);
+        List<Member> staying =
+                compared.stream().filter(node -> !node.isDraining()).toList();
+        Optional<Member> reference = majority(staying).or(() -> majority(compared));
         if (reference.isEmpty()) {
             return;
         }
@@ -46,22 +48,31 @@ final class ConfigMismatchRule extends NodeRule {
                 nodes.reports().stream().map(NodeReport::configuredAt).max(Comparator.naturalOrder());
         for (Member node : compared) {
             if (!node.configuration().equals(reference.get().configuration())) {
+                if (isHarmlessDrain(node, reference.get().configuration(), nodes)) {
+                    continue;
+                }
                 Problem problem = differsFromNode(node, reference.get(), nodes);
                 findings.report(lastChange
                         .map(at -> problem.withSince(at).withQuiet(fleet.at().isBefore(at.plus(ROLLOUT))))
                         .orElse(problem));
-            } else if (fileIsNew) {
+            } else if (fileIsNew && !isHarmlessDrain(node, file, nodes)) {
                 findings.report(differsFromFile(node, file, nodes));
             }
         }
+    }
+
+    private static boolean isHarmlessDrain(Member node, String otherHash, Membership nodes) {
+        return node.isDraining()
+                && difference(node, otherHash, nodes)
+                        .filter(found -> !found.affectsLocking())
+                        .isPresent();
     }
 
     /** Independent of the reader, so that every node names the same subjects. In a tie, the older one wins. */
     private static Optional<Member> majority(List<Member> nodes) {
         return nodes.stream()
                 .min(Comparator.<Member>comparingLong(node -> -count(nodes, node.configuration()))
-                        .thenComparing(node ->
-                                node.report().map(NodeReport::configuredAt).orElse(Instant.EPOCH))
+                        .thenComparing(Member::configuredAt)
                         .thenComparing(Member::name));
     }
 
@@ -105,7 +116,13 @@ final class ConfigMismatchRule extends NodeRule {
                 .filter(difference -> !difference.keys().isEmpty());
     }
 
-    private Problem problem(Member node, String what, Optional<SettingDigests.Difference> difference, String remedy) {
+    private Problem problem(
+            Member node, String what, Optional<SettingDigests.Difference> difference, String correction) {
+        String remedy = correction;
+        if (node.isDraining()) {
+            remedy = node.name()
+                    + " is draining. Wait until it exits, or send it a second SIGTERM to interrupt its runs";
+        }
         if (difference.isEmpty()) {
             return Problem.warning(kind(), node.name(), what + "; the differing settings are unknown", remedy);
         }

@@ -16,6 +16,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
+import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.store.StoreConnections;
@@ -39,14 +40,16 @@ final class FailingRule implements HealthRule {
 
     @Override
     public void check(FleetSnapshot fleet, Findings findings) {
+        Succession succession = fleet.succession();
         for (JobStatus job : fleet.jobs()) {
-            int failures = Math.max(Retry.finalFailures(job.lock().ledger()), isRetryLost(job, fleet.at()) ? 1 : 0);
+            boolean hasFailed = job.lastRun().failures().times() > 0;
+            boolean getsNoRetry = isRetryLost(job, fleet.at()) || (hasFailed && isLastAttempt(job, succession));
+            int failures = Math.max(Retry.finalFailures(job.lock().ledger()), getsNoRetry ? 1 : 0);
             if (failures > 0 && !AtMostOnce.lastFailureWasAbandoned(job.lock().ledger())) {
                 findings.report(lastRunFailed(job, failures, fleet));
                 continue;
             }
-            boolean retryPending = job.lastRun().failures().times() > 0;
-            if (!job.isCurrent() || retryPending || dependsOnUnknownNode(job, fleet)) {
+            if (!job.isCurrent() || hasFailed || dependsOnUnknownNode(job, fleet)) {
                 findings.unknown(job.name());
                 continue;
             }
@@ -60,6 +63,12 @@ final class FailingRule implements HealthRule {
                 findings.report(failsOnSomeNodes(job, persistent, fleet));
             }
         }
+    }
+
+    /** A draining node starts no retry, and neither does a successor that lacks the job. */
+    private static boolean isLastAttempt(JobStatus job, Succession succession) {
+        return succession.isLastRunOfRemoved(job.name())
+                && job.lock().currentRun().isEmpty();
     }
 
     /** Whether only the reader still knows of a retry, although a node has had the time to write it back. */

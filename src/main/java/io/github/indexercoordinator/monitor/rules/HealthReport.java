@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.function.Function;
  * @param occurrences recent events that each deserve a message, whether or not they are still among the problems
  * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
  * @param cancelledBy names the operator who ended an earlier problem by cancelling its run
+ * @param succession what the observer leaves to newer nodes, if it is draining
  */
 public record HealthReport(
         Instant at,
@@ -29,7 +31,8 @@ public record HealthReport(
         boolean heartbeatSkipped,
         List<Problem> occurrences,
         Function<Problem, Resolution> resolutions,
-        Function<Problem, Optional<String>> cancelledBy) {
+        Function<Problem, Optional<String>> cancelledBy,
+        Succession succession) {
     /** How long an event stays among the occurrences. Notifiers must remember a sent one for longer. */
     public static final Duration RECENT = Duration.ofMinutes(30);
 
@@ -52,6 +55,15 @@ public record HealthReport(
     /** This report for a reader that knows more about why some problems have ended. */
     public HealthReport withResolutions(Function<Problem, Resolution> changed) {
         return new HealthReport(
-                at, problems, unknownKinds, unknown, quorumLost, heartbeatSkipped, occurrences, changed, cancelledBy);
+                at,
+                problems,
+                unknownKinds,
+                unknown,
+                quorumLost,
+                heartbeatSkipped,
+                occurrences,
+                changed,
+                cancelledBy,
+                succession);
     }
 }

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.members.SettingsExchange;
+import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,6 +57,14 @@ public final class HealthRules {
             ProblemKind.DATABASE_MISMATCH,
             ProblemKind.UNREADABLE_STATE);
 
+    /** The kinds that say that a job does not start, which depends on when and where it is meant to run. */
+    private static final Set<ProblemKind> OF_AN_EXPECTATION = Set.of(
+            ProblemKind.OVERDUE,
+            ProblemKind.BLOCKED,
+            ProblemKind.MISSED_RUN,
+            ProblemKind.NO_NODES,
+            ProblemKind.LONG_PAUSE);
+
     private HealthRules() {}
 
     /** The labels of the kinds that the rules report. Nodes add further kinds through {@link LocalProblems}. */
@@ -87,6 +96,10 @@ public final class HealthRules {
         for (String job : jobsOfOtherNodes(fleet)) {
             kinds().forEach(kind -> results.unknown.add(new Problem.Key(kind, job)));
         }
+        Succession succession = fleet.succession();
+        for (String job : succession.expectedDifferently()) {
+            OF_AN_EXPECTATION.forEach(kind -> results.withdraw(new Problem.Key(kind, job)));
+        }
         if (lacksSettingsOfOtherNodes(fleet)) {
             results.unknownKinds.addAll(kinds());
         }
@@ -107,7 +120,8 @@ public final class HealthRules {
                 !fleet.skippedNames(MemberRegistry.KIND).isEmpty(),
                 withSilences(results.occurrences, fleet),
                 resolutions::of,
-                resolutions::cancelledBy);
+                resolutions::cancelledBy,
+                succession);
     }
 
     /** Marks the silenced problems, and sorts all of them, the most severe first. */
@@ -155,6 +169,11 @@ public final class HealthRules {
         void add(NodeReport report) {
             report.problems().forEach(problem -> problems.putIfAbsent(problem.key(), problem));
             unknownKinds.addAll(report.unknownKinds());
+        }
+
+        void withdraw(Problem.Key key) {
+            problems.remove(key);
+            unknown.add(key);
         }
 
         HealthRule.Findings of(ProblemKind kind) {

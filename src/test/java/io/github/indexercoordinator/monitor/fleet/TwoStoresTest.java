@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import io.github.indexercoordinator.monitor.notify.RecordingNotifier;
 import io.github.indexercoordinator.monitor.poll.PollerBridge;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
@@ -238,7 +239,8 @@ final class TwoStoresTest {
                 /* heartbeatSkipped= */ false,
                 List.of(),
                 ended -> Resolution.RECOVERED,
-                ended -> Optional.empty());
+                ended -> Optional.empty(),
+                Succession.NONE);
     }
 
     private List<Problem> outages(String store) {

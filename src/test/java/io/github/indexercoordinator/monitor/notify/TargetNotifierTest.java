@@ -8,6 +8,7 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.fleet.Silences;
+import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.github.indexercoordinator.store.records.SharedRecords;
@@ -486,7 +487,8 @@ final class TargetNotifierTest {
                 false,
                 List.of(event),
                 ended -> resolution,
-                ended -> Optional.empty());
+                ended -> Optional.empty(),
+                Succession.NONE);
     }
 
     private HealthReport report(List<Problem> problems, Set<String> unknownKinds, boolean quorumLost) {
@@ -499,7 +501,8 @@ final class TargetNotifierTest {
                 /* heartbeatSkipped= */ false,
                 List.of(),
                 ended -> resolution,
-                ended -> Optional.empty());
+                ended -> Optional.empty(),
+                Succession.NONE);
     }
 
     private void pass(int seconds, HealthReport report) {

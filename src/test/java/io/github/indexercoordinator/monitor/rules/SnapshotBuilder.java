@@ -52,6 +52,7 @@ final class SnapshotBuilder {
     final List<StoreStatus> otherStores = new ArrayList<>();
     SharedLocks sharedLocks = SharedLocks.UNKNOWN;
     String error = "password=hunter2";
+    Optional<NodeReport> observer = Optional.empty();
     UnaryOperator<Ledger> ledgerChange = UnaryOperator.identity();
 
     private final Map<String, Membership.Sighting> nodes = new TreeMap<>();
@@ -161,7 +162,7 @@ final class SnapshotBuilder {
                 List.of(storeError.isEmpty() ? status : JobStatus.unread(job, ledger)),
                 sharedLocks,
                 Optional.of(members).filter(known -> storeError.isEmpty()),
-                Optional.empty(),
+                observer,
                 List.of(),
                 silences,
                 List.of());

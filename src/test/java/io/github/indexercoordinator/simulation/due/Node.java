@@ -22,6 +22,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.LocalProblems;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.members.NodeState;
 import io.github.indexercoordinator.monitor.notify.RecordingNotifier;
 import io.github.indexercoordinator.monitor.poll.LocalNode;
 import io.github.indexercoordinator.monitor.poll.PollerBridge;
@@ -123,6 +124,7 @@ final class Node {
                 JobPeers.of(
                         live,
                         JobPeers.none().liveNodes(),
+                        JobPeers.none().youngerNodeMayRun(),
                         () -> history.liveNodes().stream()
                                 .map(node -> NodeProfile.withoutHandlers(node.host.name))
                                 .toList(),
@@ -151,7 +153,8 @@ final class Node {
                 role -> role,
                 job -> Future.succeededFuture(""),
                 List::of,
-                Set::of);
+                Set::of,
+                () -> draining ? NodeState.DRAINING : NodeState.READY);
         return new PollerBridge(live, sources, local, host.clock());
     }
 

@@ -31,6 +31,24 @@ public record Member(
         return !profile().handlers().isEmpty();
     }
 
+    /** False for a node whose release does not report it. */
+    public boolean isDraining() {
+        return state() == NodeState.DRAINING;
+    }
+
+    NodeState state() {
+        return report.map(NodeReport::state).orElse(NodeState.UNKNOWN);
+    }
+
+    Instant startedAt() {
+        return report.map(NodeReport::startedAt).orElse(Instant.EPOCH);
+    }
+
+    /** When its shared settings last changed, or when it started; the epoch if that is unknown. */
+    public Instant configuredAt() {
+        return report.map(NodeReport::configuredAt).orElse(Instant.EPOCH);
+    }
+
     /** Which jobs it may run. */
     public NodeProfile profile() {
         return new NodeProfile(name, report.map(NodeReport::handlers).orElse(Set.of()));

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.fleet.members;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -90,6 +91,33 @@ public record Membership(
                 .sorted(Comparator.comparing(Member::name))
                 .toList();
         return new Membership(live, gone, all, complete, settings, stopped);
+    }
+
+    /** Whether a node that started after the named one could start the job now. False if the named one is not live. */
+    public boolean youngerNodeMayRun(String name, IndexerSettings job) {
+        Optional<Member> self =
+                live.stream().filter(node -> node.name().equals(name)).findFirst();
+        if (self.isEmpty()) {
+            return false;
+        }
+        // A node that lacks a store leaves its runs to the nodes that have all of them.
+        List<String> connected = withAllStores();
+        return live.stream()
+                .filter(node -> node.startedAt().isAfter(self.get().startedAt()))
+                .filter(node -> connected.contains(node.name()) || !connected.contains(name))
+                .anyMatch(node -> node.state() == NodeState.READY && mayRun(node, job, self.get()));
+    }
+
+    /** @param reader the node from whose configuration the job is */
+    private boolean mayRun(Member node, IndexerSettings job, Member reader) {
+        SettingDigests own = settings.get(reader.configuration());
+        SettingDigests other = settings.get(node.configuration());
+        if (own != null
+                && other != null
+                && own.jobsChangedIn(other, List.of("enabled")).contains(job.id())) {
+            return false;
+        }
+        return node.profile().mayRun(job);
     }
 
     /** The reports of the live nodes. */

@@ -40,7 +40,8 @@ public record NodeReport(
         Map<String, Instant> missed,
         Map<String, String> startFaults,
         List<RemovedJob> removedJobs,
-        Set<String> handlers) {
+        Set<String> handlers,
+        NodeState state) {
 
     // Together these keep a heartbeat within the size limit of a record.
     private static final int MAX_PROBLEM_BYTES = 7_000;
@@ -70,6 +71,7 @@ public record NodeReport(
         problems.stream().skip(fitting.size()).forEach(omitted -> unknown.add(omitted.kind()));
         return new JsonObject()
                 .put("instance", instance)
+                .put("state", state.label())
                 .put("startedAt", startedAt.toString())
                 .put("configuredAt", configuredAt.toString())
                 .put("recoveredAt", recoveredAt.map(Instant::toString).orElse(null))
@@ -143,6 +145,7 @@ public record NodeReport(
                 missed,
                 startFaults,
                 fields.objects("removedJobs").stream().map(RemovedJob::fromJson).toList(),
-                Set.copyOf(fields.list("handlers", String.class)));
+                Set.copyOf(fields.list("handlers", String.class)),
+                NodeState.ofLabel(fields.text("state")));
     }
 }

@@ -72,7 +72,7 @@ public record SettingDigests(Map<String, String> byKey) {
         commonJobs.retainAll(other.jobs());
         Set<String> keys = new HashSet<>(byKey.keySet());
         keys.addAll(other.byKey.keySet());
-        keys.removeIf(key -> Objects.equals(byKey.get(key), other.byKey.get(key)));
+        keys.removeIf(key -> !differs(other, key));
 
         // Top-level keys come first, because jobs inherit from them.
         Comparator<String> order = Comparator.<String, Boolean>comparing(key -> key.startsWith(JOBS))
@@ -99,6 +99,19 @@ public record SettingDigests(Map<String, String> byKey) {
                 .filter(job -> !jobs.contains(job))
                 .flatMap(job -> Stream.ofNullable(byKey.get(job + ".command")))
                 .collect(Collectors.toSet());
+    }
+
+    /** The jobs that the other configuration lacks, or in which it has a different value for one of these keys. */
+    Set<String> jobsChangedIn(SettingDigests other, List<String> keys) {
+        Set<String> kept = other.jobs();
+        return jobs().stream()
+                .filter(job -> !kept.contains(job) || keys.stream().anyMatch(key -> differs(other, job + "." + key)))
+                .map(job -> job.substring(JOBS.length()))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean differs(SettingDigests other, String key) {
+        return !Objects.equals(byKey.get(key), other.byKey.get(key));
     }
 
     /** The names of the configured jobs. */

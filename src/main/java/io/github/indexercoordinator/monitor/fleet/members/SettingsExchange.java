@@ -46,6 +46,11 @@ public final class SettingsExchange {
     public Future<Membership> addTo(Membership nodes, Configuration own) {
         Set<String> hashes = new HashSet<>(Set.of(own.hash()));
         nodes.live().forEach(node -> hashes.add(node.configuration()));
+        // A draining node keeps deferring to a successor whose heartbeat is late after a store outage.
+        nodes.uncertain().stream()
+                .map(Member::configuration)
+                .filter(byHash::containsKey)
+                .forEach(hashes::add);
         if (hashes.size() == 1) {
             byHash.clear();
             return Future.succeededFuture(nodes);

@@ -10,6 +10,8 @@ import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.MemberRegistry;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
+import io.github.indexercoordinator.monitor.fleet.members.NodeState;
+import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import io.github.indexercoordinator.store.mysql.MysqlLockStore;
 import io.github.indexercoordinator.store.records.SkippedRecord;
 import io.github.indexercoordinator.store.redis.RedisLockStore;
@@ -18,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -162,6 +166,18 @@ public record FleetSnapshot(
     public boolean knowsAllNodes() {
         return nodes.filter(Membership::complete).isPresent()
                 && skippedNames(MemberRegistry.KIND).isEmpty();
+    }
+
+    /** What the reading node leaves to newer nodes, if it is draining. */
+    public Succession succession() {
+        if (nodes.isEmpty() || observer.isEmpty() || observer.get().state() != NodeState.DRAINING) {
+            return Succession.NONE;
+        }
+        Set<String> ranHere = jobs.stream()
+                .filter(job -> job.lastRun().node().equals(configuration.node()))
+                .map(JobStatus::name)
+                .collect(Collectors.toSet());
+        return Succession.of(nodes.get(), configuration.hash(), observer.get().configuredAt(), ranHere);
     }
 
     /** The live nodes; none if the membership is unknown. */
