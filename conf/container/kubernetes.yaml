@@ -12,7 +12,7 @@ data:
     redis:
       uris: ["redis://redis:6379/5"]
       waitAfterStart: true # the CronJob's exec cannot tell whether Redis has restarted and lost its locks
-    minNodes: 2 # the number of replicas
+    minNodes: 2 # the fewest replicas that you run, such as an autoscaler's minimum
     http:
       host: 0.0.0.0
       publicUrl: https://jobs.example.com/ # the address of your Ingress, for the dashboard and for links in messages
@@ -40,6 +40,7 @@ spec:
     - { name: http, port: 8085, targetPort: http }
 ---
 # A StatefulSet keeps node names stable, for the history and for a job's "nodes" setting.
+# For long jobs, make it a Deployment (see docs/containers.md).
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
