@@ -4,7 +4,6 @@ import io.github.indexercoordinator.monitor.metrics.NodeRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,7 +34,11 @@ public final class NodeVertx {
         return CompletableFuture.supplyAsync(() -> Vertx.vertx(one)).join();
     }
 
-    static VertxOptions options() {
+    private static VertxOptions options() {
+        return options(DnsSearch.ofThisHost());
+    }
+
+    static VertxOptions options(DnsSearch search) {
         return new VertxOptions()
                 .setEventLoopPoolSize(Math.max(EVENT_LOOPS, VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE))
                 .setWorkerPoolSize(WORKERS)
@@ -45,6 +48,6 @@ public final class NodeVertx {
                 // A server's address may move: each new connection asks for it, in /etc/hosts (ns) and in the network
                 // (s).
                 .setAddressResolverOptions(
-                        new AddressResolverOptions().setHostsRefreshPeriod(1).setCacheMaxTimeToLive(0));
+                        search.resolverOptions().setHostsRefreshPeriod(1).setCacheMaxTimeToLive(0));
     }
 }
