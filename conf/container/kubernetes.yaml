@@ -137,7 +137,8 @@ spec:
           containers:
             - name: backup
               image: shop-coordinator:1
-              args: [exec, --slot, backup, --, php, bin/backup.php]
+              # --wait also covers a network that is not ready yet. --capture keeps the last lines for the failure message.
+              args: [exec, --slot, --wait=1h, --capture, backup, --, php, bin/backup.php]
               workingDir: /var/www/html
               resources:
                 requests: { cpu: 250m, memory: 512Mi }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.exec.ExecConnections;
 import io.github.indexercoordinator.cli.exec.ExecSession;
 import io.github.indexercoordinator.cli.exec.RecoveryWait;
 import io.github.indexercoordinator.cli.exec.SlotWait;
@@ -178,9 +179,10 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         Optional<CommandLauncher> launcher =
                 resumed == null ? Optional.of(checked(root.host().launchers().create())) : Optional.empty();
         Exec.Order order = order(configuration, names);
-        try (CommandLoop loop = new CommandLoop()) {
+        try (CommandLoop loop = new CommandLoop();
+                ExecConnections connections = connections(loop, configuration)) {
             ExecSession session =
-                    loop.await(() -> Future.succeededFuture(session(loop, configuration, order, launcher)));
+                    loop.await(() -> Future.succeededFuture(session(connections, configuration, order, launcher)));
             Exec.Result result = loop.await(session::run);
             return result instanceof Exec.Result.Held held
                     ? refused(HolderText.line(held.holder()))
@@ -211,6 +213,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                         LockTarget.of(configuration, names),
                         checked(root.host().launchers().create()),
                         root.host().clock(),
+                        this::hint,
                         this::note)
                 .run(command, patience(), this::refused);
     }
@@ -254,8 +257,9 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                 configuration,
                 indexers.get(0),
                 new SlotCall(call.slotId(), call.calledAt(), "", /* canStart= */ false));
-        try (CommandLoop loop = new CommandLoop()) {
-            return loop.await(() -> session(loop, configuration, order, Optional.empty())
+        try (CommandLoop loop = new CommandLoop();
+                ExecConnections connections = connections(loop, configuration)) {
+            return loop.await(() -> session(connections, configuration, order, Optional.empty())
                     .run()
                     .map(result -> result instanceof Exec.Result.SlotRefused)
                     .otherwise(false));
@@ -266,10 +270,11 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             throws Exception {
         String job = indexers.get(0);
         Exec.Order order = Exec.Order.ofSlot(configuration, job, call);
-        try (CommandLoop loop = new CommandLoop()) {
+        try (CommandLoop loop = new CommandLoop();
+                ExecConnections connections = connections(loop, configuration)) {
             return new SlotWait(loop, root.host().clock(), new ExecMessages(List.of(job)), this::hint, this::note)
                     .run(
-                            () -> session(loop, configuration, order, launcher),
+                            () -> session(connections, configuration, order, launcher),
                             call.calledAt().minus(BootClock.STEP),
                             patience(),
                             conflictExitCode(),
@@ -277,11 +282,19 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
+    private ExecConnections connections(CommandLoop loop, Configuration configuration) {
+        Duration explicitWait = wait.patience().filter(given -> resumed == null).orElse(Duration.ZERO);
+        return new ExecConnections(loop, configuration, root.host().clock(), explicitWait);
+    }
+
     private ExecSession session(
-            CommandLoop loop, Configuration configuration, Exec.Order order, Optional<CommandLauncher> launcher) {
+            ExecConnections connections,
+            Configuration configuration,
+            Exec.Order order,
+            Optional<CommandLauncher> launcher) {
         memory.forgetStores();
         return new ExecSession(
-                loop,
+                connections,
                 configuration,
                 order,
                 command,

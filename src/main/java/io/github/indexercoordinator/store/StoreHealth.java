@@ -13,8 +13,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ public final class StoreHealth {
     private final Listener listener;
     private final Map<String, Status> stores = new ConcurrentHashMap<>();
     private final Map<String, Promise<Void>> firstAttempts = new ConcurrentHashMap<>();
+    private final Set<String> refusing = ConcurrentHashMap.newKeySet();
     private final List<Runnable> recoveryActions = new CopyOnWriteArrayList<>();
 
     /**
@@ -70,6 +73,7 @@ public final class StoreHealth {
 
     /** Records that a store is up. Call it directly only for a store that has no connection. */
     public void markUp(String store) {
+        refusing.remove(store);
         @Nullable Status before = stores.put(store, new Status(true, now(), Optional.empty(), Optional.empty()));
         first(store).tryComplete();
         if (before != null && !before.isUp()) {
@@ -84,6 +88,11 @@ public final class StoreHealth {
     }
 
     private void markDown(String store, LinkFailure cause) {
+        if (cause.isPermanent()) {
+            refusing.add(store);
+        } else {
+            refusing.remove(store);
+        }
         String error = String.valueOf(cause.getMessage());
         Instant since =
                 status(store).filter(known -> !known.isUp()).map(Status::since).orElseGet(this::now);
@@ -125,8 +134,12 @@ public final class StoreHealth {
 
     /** Messages that say why no run can start: too few stores are up, or a required one is down. Otherwise empty. */
     public List<String> whyUnavailable(LockStores stores) {
+        return whyUnavailable(stores, this::isDown);
+    }
+
+    private static List<String> whyUnavailable(LockStores stores, Predicate<String> isDown) {
         List<String> down =
-                stores.members().stream().map(Member::name).filter(this::isDown).toList();
+                stores.members().stream().map(Member::name).filter(isDown).toList();
         int responding = stores.members().size() - down.size();
         if (responding < stores.quorum()) {
             String few = responding == 0
@@ -136,9 +149,14 @@ public final class StoreHealth {
             return List.of(few + ": " + String.join(", ", down));
         }
         return stores.members().stream()
-                .filter(member -> member.required() && isDown(member.name()))
+                .filter(member -> member.required() && isDown.test(member.name()))
                 .map(member -> "the required lock store \"" + member.name() + "\" does not respond")
                 .toList();
+    }
+
+    /** Whether {@linkplain LinkFailure#isPermanent permanent failures} alone keep every run from starting. */
+    public boolean isRefusedBy(LockStores stores) {
+        return !whyUnavailable(stores, refusing::contains).isEmpty();
     }
 
     /** Also true until the first attempt to connect has ended. */

@@ -75,6 +75,11 @@ final class ContainerFilesTest {
     }
 
     @Test
+    void cronJobWaitsForTheNetworkAndKeepsItsOutput() {
+        assertThat(container("CronJob").getJsonArray("args")).containsSubsequence("--wait=1h", "--capture", "--");
+    }
+
+    @Test
     void manualListsTheAlpinePackagesOfTheDockerfile() throws IOException {
         String packages = Pattern.compile("apk add --no-cache ([^;]+);")
                 .matcher(read("conf/container/jar.Dockerfile"))

@@ -38,6 +38,7 @@ import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -57,6 +58,9 @@ public final class ExecSession implements Exec.Workload {
     /** How long the last ping may delay the exit. */
     private static final Duration PING_PATIENCE = Duration.ofSeconds(30);
 
+    private static final Duration CONNECTION_POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final ExecConnections connections;
     private final CommandLoop loop;
     private final Exec.Order order;
     private final List<String> command;
@@ -92,7 +96,7 @@ public final class ExecSession implements Exec.Workload {
      * @param alarms hears that the lease was lost, and the command is being ended
      */
     public ExecSession(
-            CommandLoop loop,
+            ExecConnections connections,
             Configuration configuration,
             Exec.Order order,
             List<String> command,
@@ -103,7 +107,8 @@ public final class ExecSession implements Exec.Workload {
             LedgerMemory memory,
             Consumer<String> hints,
             Consumer<String> alarms) {
-        this.loop = loop;
+        this.connections = connections;
+        this.loop = connections.loop();
         this.order = order;
         this.command = command;
         this.launcher = launcher;
@@ -111,7 +116,7 @@ public final class ExecSession implements Exec.Workload {
         this.messages = new ExecMessages(order.target().named());
         this.hints = hints;
         this.alarms = alarms;
-        servers = Servers.ofCommand(loop.vertx(), configuration, clock);
+        servers = connections.beginTry();
         upload = output.map(lines -> new OutputUpload(lines, servers.stores(), new EventJson(configuration.node())));
         SecureRandom random = new SecureRandom();
         long pid = ProcessHandle.current().pid();
@@ -158,7 +163,8 @@ public final class ExecSession implements Exec.Workload {
                 .compose(deployment -> servers.stores()
                         .redis()
                         .checkSetup()
-                        .compose(fit -> servers.stores().connected().transform(tried -> extendedOrder()))
+                        .compose(fit -> servers.stores().connected().transform(tried -> awaitFirstConnection()))
+                        .compose(this::extend)
                         .compose(this::lockAndRun)
                         .compose(result -> result instanceof Result.Ended
                                 ? storeOutputLate().map(result)
@@ -168,11 +174,48 @@ public final class ExecSession implements Exec.Workload {
                         .eventually(() -> pings.flush(PING_PATIENCE))
                         .eventually(() -> loop.vertx().undeploy(deployment)))
                 .andThen(ended -> silence = silence())
-                .eventually(servers::close);
+                .eventually(connections::endTry);
     }
 
-    private Future<Exec.Order> extendedOrder() {
-        return scope.map(deployment -> deployment.extend(order)).orElseGet(() -> Future.succeededFuture(order));
+    /** Whether an explicit {@code --wait} covers an outage that has lasted since the call started. Any thread. */
+    boolean mayAwaitFirstConnection() {
+        return connections.awaitsFirstConnection()
+                && !servers.stores().health().isRefusedBy(servers.stores().locks());
+    }
+
+    /** Returns the order with the patience that is left. {@link SlotWait} waits between its tries instead. */
+    private Future<Exec.Order> awaitFirstConnection() {
+        if (!connections.awaitsFirstConnection() || order.slot().isPresent() || isConnected()) {
+            return Future.succeededFuture(order);
+        }
+        if (mayAwaitFirstConnection()) {
+            hints.accept("waiting for the lock stores");
+        }
+        Promise<Duration> left = Promise.promise();
+        pollConnection(clock.now().plus(order.patience()), left);
+        return left.future().map(time -> new Exec.Order(order.target(), time, time, order.info(), order.resumes()));
+    }
+
+    private void pollConnection(Duration deadline, Promise<Duration> result) {
+        Duration left = deadline.minus(clock.now());
+        if (left.isNegative() || signalled != 0 || !mayAwaitFirstConnection()) {
+            result.complete(Duration.ZERO);
+        } else if (isConnected()) {
+            result.complete(left);
+        } else {
+            loop.vertx().setTimer(CONNECTION_POLL_INTERVAL.toMillis(), due -> pollConnection(deadline, result));
+        }
+    }
+
+    private boolean isConnected() {
+        return servers.stores()
+                .health()
+                .whyUnavailable(servers.stores().locks())
+                .isEmpty();
+    }
+
+    private Future<Exec.Order> extend(Exec.Order asked) {
+        return scope.map(deployment -> deployment.extend(asked)).orElseGet(() -> Future.succeededFuture(asked));
     }
 
     private Future<Result> lockAndRun(Exec.Order extended) {
@@ -206,6 +249,11 @@ public final class ExecSession implements Exec.Workload {
         return signalled;
     }
 
+    /** Why the stores granted nothing, once this session has ended. Any thread. */
+    String outage() {
+        return silence;
+    }
+
     private String silence() {
         List<Member> members = servers.stores().locks().members();
         List<String> why = members.stream()
@@ -228,6 +276,7 @@ public final class ExecSession implements Exec.Workload {
 
     @Override
     public GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException {
+        connections.endWait();
         if (launcher.isEmpty()) {
             return new RelayedExec(clock, loop).attach(run.ownerToken(), first, requireNonNull(exec)::signal);
         }

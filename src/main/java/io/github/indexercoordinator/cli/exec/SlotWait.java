@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.cli.exec;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
@@ -29,6 +31,7 @@ public final class SlotWait {
     private static final Duration MIN_DELAY = Duration.ofMillis(500);
     private static final Duration MAX_DELAY = Duration.ofSeconds(10);
     private static final int SIGNAL_CHECK_MS = 250;
+    private static final String GAVE_UP = "; gave up waiting, so the command was not started";
 
     private final CommandLoop loop;
     private final BootClock clock;
@@ -36,6 +39,7 @@ public final class SlotWait {
     private final Consumer<String> hints;
     private final Consumer<String> errors;
     private String lastReason = "";
+    private boolean hasConnected;
     private @Nullable ExecSession lastSession;
 
     /** @param hints receives what {@code -q} suppresses */
@@ -66,6 +70,7 @@ public final class SlotWait {
         while (true) {
             Optional<String> recovering = recovery.get();
             if (recovering.isPresent()) {
+                hasConnected = true;
                 waitsFor(messages.about(recovering.get()));
             } else {
                 ExecSession session = loop.await(() -> Future.succeededFuture(sessions.get()));
@@ -77,7 +82,11 @@ public final class SlotWait {
             }
             Duration now = clock.now();
             if (now.compareTo(deadline) >= 0) {
-                errors.accept(lastReason + "; gave up waiting, so the command was not started");
+                if (!hasConnected) {
+                    throw new CommandFailure(
+                            ExitCode.UNAVAILABLE, requireNonNull(lastSession).outage() + GAVE_UP);
+                }
+                errors.accept(lastReason + GAVE_UP);
                 return gaveUpCode;
             }
             sleepUntil(Collections.min(List.of(deadline, now.plus(delay(now.minus(calledAt))))));
@@ -93,6 +102,7 @@ public final class SlotWait {
         if (result instanceof Result.SlotRefused refused) {
             String reason = messages.slotRefused(refused);
             if (refused.kind() == Decision.Kind.WAITS) {
+                hasConnected = true;
                 waitsFor(reason);
                 return OptionalInt.empty();
             }
@@ -101,10 +111,12 @@ public final class SlotWait {
             return OptionalInt.of((cancelled ? ExitCode.LOCK_LOST : ExitCode.DONE).value());
         }
         // A store's recovery ends by itself, and a call that is already waiting outlasts an outage.
-        if (result instanceof Result.Unanswered unanswered
-                && (unanswered.reason().isPresent() || !lastReason.isEmpty())) {
-            waitsFor(messages.about(unanswered.reason().orElse("no lock store responds")));
-            return OptionalInt.empty();
+        if (result instanceof Result.Unanswered unanswered) {
+            hasConnected |= unanswered.reason().isPresent();
+            if (hasConnected || session.mayAwaitFirstConnection()) {
+                waitsFor(messages.about(unanswered.reason().orElse("no lock store responds")));
+                return OptionalInt.empty();
+            }
         }
         return OptionalInt.of(session.exitCode(result));
     }

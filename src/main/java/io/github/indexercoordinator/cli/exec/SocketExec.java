@@ -14,6 +14,7 @@ import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
  * it does for the launcher's socket client. This process starts its own guard, so the node may belong to another user.
  *
  * @param names the jobs and groups as the user named them
+ * @param hints receives what {@code -q} suppresses
  * @param alarms receives the lines for standard error
  */
 public record SocketExec(
@@ -38,6 +40,7 @@ public record SocketExec(
         LockTarget target,
         CommandLauncher launcher,
         BootClock clock,
+        Consumer<String> hints,
         Consumer<String> alarms) {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -48,12 +51,12 @@ public record SocketExec(
     /**
      * Blocks until the command has ended, and returns the exit code.
      *
-     * @param patience how long to wait for a lock that is held
+     * @param patience how long to wait for the node, and for a lock that is held
      * @param refused receives a sentence about the holder, and returns the exit code
      */
     public int run(List<String> command, Duration patience, ToIntFunction<String> refused) throws Exception {
         Duration start = clock.now();
-        try (NodeSocket node = new NodeSocket(socket)) {
+        try (NodeSocket node = connect(start.plus(patience))) {
             while (true) {
                 node.send("exec " + String.join(" ", names));
                 Line reply = node.receive(REPLY_TIMEOUT);
@@ -71,6 +74,23 @@ public record SocketExec(
                     "cannot reach the local node at " + socket + " (" + e.getMessage()
                             + "); with redis.topology: none, exec needs access to the socket of a running node,"
                             + " which opens it only when it starts");
+        }
+    }
+
+    private NodeSocket connect(Duration deadline) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return new NodeSocket(socket);
+            } catch (IOException down) {
+                // The JDK reports a denied permission as a BindException.
+                if (down instanceof BindException || clock.now().compareTo(deadline) >= 0) {
+                    throw down;
+                }
+            }
+            if (attempt == 1) {
+                hints.accept("waiting for the local node");
+            }
+            Thread.sleep(RETRY_DELAY.toMillis());
         }
     }
 

@@ -298,6 +298,10 @@ public final class DoorVerticle extends VerticleBase {
                 .map(status -> LockJson.write(status).encode());
     }
 
+    boolean isRefusedByStores() {
+        return stores.health().isRefusedBy(stores.locks());
+    }
+
     void slotMissed(String job, Instant slotStart) {
         stores.missedSlots().accept(job, slotStart);
     }

@@ -250,7 +250,7 @@ final class SocketClient {
         return relay(requested, result -> slotRefused(result, messages));
     }
 
-    private static String slotRefused(Result why, ExecMessages messages) {
+    private String slotRefused(Result why, ExecMessages messages) {
         if (why instanceof Result.SlotRefused refused) {
             String verdict =
                     switch (refused.kind()) {
@@ -262,6 +262,10 @@ final class SocketClient {
         }
         if (why instanceof Result.Unanswered unanswered && unanswered.reason().isPresent()) {
             return "wait " + messages.about(unanswered.reason().get());
+        }
+        if (server.isRefusedByStores()) {
+            // The launcher recognizes these words, and does not wait for a first connection.
+            return refused(why) + ": the node's login is refused; run indexer-coordinator doctor";
         }
         return refused(why);
     }

@@ -1,9 +1,12 @@
 package io.github.indexercoordinator.store.link;
 
 import io.github.indexercoordinator.config.host.FileContent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.io.IOException;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
@@ -30,6 +33,12 @@ public final class LinkFailure extends Exception {
     static final String UNFIT = "UNFIT";
 
     static final String LINKAGE = "LINKAGE";
+
+    /** The connection ended or timed out during the TLS handshake, as it does at a proxy that has no server yet. */
+    static final String TLS_INTERRUPTED = "TLS_INTERRUPTED";
+
+    /** Faults that can pass while a site is starting. MySQL's 1049 means that the database does not exist. */
+    private static final Set<String> STARTUP_FAULTS = Set.of(TLS_INTERRUPTED, "FILE", "1049");
 
     private final Kind kind;
     private final String code;
@@ -63,6 +72,11 @@ public final class LinkFailure extends Exception {
         return code.equals(UNFIT);
     }
 
+    /** Whether waiting cannot help, as when the server refuses the credentials or TLS. */
+    public boolean isPermanent() {
+        return kind == Kind.FAULT && !STARTUP_FAULTS.contains(code);
+    }
+
     /** Whether a library on the class path is incompatible. That says nothing about the server. */
     public boolean isLinkageError() {
         return code.equals(LINKAGE);
@@ -91,11 +105,19 @@ public final class LinkFailure extends Exception {
         Throwable root = FailureText.rootCause(cause);
         String words = FailureText.printable(FailureText.describe(root));
         if (cause instanceof SSLException || root instanceof SSLException || root instanceof GeneralSecurityException) {
-            return new LinkFailure(Kind.FAULT, "TLS", "the TLS handshake failed: " + words);
+            return new LinkFailure(
+                    Kind.FAULT, isInterruption(root) ? TLS_INTERRUPTED : "TLS", "the TLS handshake failed: " + words);
         }
         return root instanceof FileContent.Unreadable
                 ? new LinkFailure(Kind.FAULT, "FILE", words)
                 : new LinkFailure(Kind.UNKNOWN, "", words, root instanceof UnknownHostException);
+    }
+
+    private static boolean isInterruption(Throwable root) {
+        if (root instanceof SSLException) {
+            return root instanceof SslHandshakeTimeoutException;
+        }
+        return root instanceof IOException;
     }
 
     /** Combines the failures of several servers. The result is a misconfiguration only if all of them are. */

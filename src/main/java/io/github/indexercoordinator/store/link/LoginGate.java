@@ -29,6 +29,12 @@ final class LoginGate {
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(15);
     private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
 
+    /** With the first login of the store's other session, a waiting command leaves four handshakes unfinished. */
+    private static final int LIMITED_LOGINS = 3;
+
+    /** The client counts its timeout in an {@code int} of milliseconds. */
+    private static final Duration LONGEST_LOGIN = Duration.ofDays(20);
+
     /** Static, because the server counts per host, and a node's sessions belong to several Vert.x instances. */
     private static final Map<List<?>, LoginGate> GATES = new ConcurrentHashMap<>();
 
@@ -38,6 +44,7 @@ final class LoginGate {
     private final InstantSource wallClock;
     private final Set<Client> waiting = new HashSet<>();
     private @Nullable Probing probing;
+    private @Nullable Duration limitedWait;
 
     /** One link, which repeats its login until it succeeds or {@link #leave leaves}. */
     interface Client {
@@ -63,6 +70,7 @@ final class LoginGate {
 
         private final Set<InetAddress> addresses = new HashSet<>();
         private LinkFailure lastFailure;
+        private int unfinishedLogins;
         private Duration admittedAt = Duration.ZERO;
         private Duration notBefore = Duration.ZERO;
 
@@ -109,7 +117,41 @@ final class LoginGate {
             throw probing.lastFailure;
         }
         probing.admittedAt = now;
+        if (limitedWait != null) {
+            return Optional.of(admitLimited(probing, limitedWait));
+        }
         return probing.isSlow() ? Optional.of(probing.interval(Failure.SILENT)) : Optional.empty();
+    }
+
+    /** The last login stays open for the rest of the wait. */
+    private static Duration admitLimited(Probing state, Duration wait) throws LinkFailure {
+        if (state.unfinishedLogins >= LIMITED_LOGINS) {
+            throw state.lastFailure;
+        }
+        if (state.unfinishedLogins == LIMITED_LOGINS - 1) {
+            return Collections.min(List.of(wait, LONGEST_LOGIN));
+        }
+        return delayOfLastLogin(wait);
+    }
+
+    private static Duration delayOfLastLogin(Duration wait) {
+        return Collections.min(List.of(wait.dividedBy(2), FULL_PACE));
+    }
+
+    /**
+     * Spreads a few logins over a command's wait, until one succeeds. Cron starts many such commands, and the server adds
+     * up their handshakes.
+     */
+    synchronized void limit(Duration wait) {
+        limitedWait = wait;
+    }
+
+    /** Returns to the usual pace, after a pause in which a short command can finish. */
+    synchronized void endLimit() {
+        if (limitedWait != null && probing != null) {
+            probing.notBefore = clock.now().plus(FIRST_INTERVAL);
+        }
+        limitedWait = null;
     }
 
     /** Records a failed login. The result also names the time of the next one, if that is delayed. */
@@ -124,8 +166,28 @@ final class LoginGate {
         if (!isProber(client)) {
             return cause;
         }
-        probing.lastFailure = kind != Failure.HARMLESS && probing.isSlow() ? slowDown(probing, kind, cause) : cause;
+        probing.lastFailure = cause;
+        if (kind == Failure.HARMLESS) {
+            return cause;
+        }
+        if (limitedWait != null) {
+            countUnfinished(probing, limitedWait);
+        } else if (probing.isSlow()) {
+            probing.lastFailure = slowDown(probing, kind, cause);
+        }
         return probing.lastFailure;
+    }
+
+    private static void countUnfinished(Probing state, Duration wait) {
+        state.unfinishedLogins++;
+        if (state.unfinishedLogins >= LIMITED_LOGINS) {
+            state.lastFailure = new LinkFailure(
+                    LinkFailure.Kind.FAULT,
+                    "",
+                    state.lastFailure.getMessage() + "; to stay below max_connect_errors, there is no further attempt");
+        } else if (state.unfinishedLogins == LIMITED_LOGINS - 1) {
+            state.notBefore = state.admittedAt.plus(delayOfLastLogin(wait));
+        }
     }
 
     private LinkFailure slowDown(Probing state, Failure kind, LinkFailure cause) {
@@ -147,6 +209,7 @@ final class LoginGate {
     synchronized void succeeded(Client client) {
         waiting.remove(client);
         probing = null;
+        limitedWait = null;
         waiting.forEach(Client::retryNow);
         waiting.clear();
     }
@@ -172,7 +235,7 @@ final class LoginGate {
 
     /** Allows one more probe at once. The intervals keep their length. */
     synchronized void probeNow() {
-        if (probing != null && probing.isSlow()) {
+        if (probing != null && probing.isSlow() && limitedWait == null) {
             probing.notBefore = Duration.ZERO;
             probing.prober.retryNow();
         }

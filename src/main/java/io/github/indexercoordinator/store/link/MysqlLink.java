@@ -118,6 +118,17 @@ public final class MysqlLink {
         LoginGate.of(address).probeNow();
     }
 
+    /**
+     * Makes this process's lock store leave at most four handshakes unfinished while it waits for its first login.
+     *
+     * @return ends the limit
+     */
+    public static Runnable limitHandshakes(MysqlAddress address, Duration wait) {
+        LoginGate gate = LoginGate.of(address);
+        gate.limit(wait);
+        return gate::endLimit;
+    }
+
     /** Reports a failed operation. The link reconnects if the thorough health check fails too. */
     public void verify(Throwable cause) {
         link.verify(cause);

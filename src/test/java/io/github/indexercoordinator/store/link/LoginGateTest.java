@@ -80,6 +80,21 @@ final class LoginGateTest {
         assertThat(loginsDuring(Duration.ofDays(1))).isBetween(23, 24);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"SILENT", "ABORTED"})
+    void waitingCommandAddsTwoLoginsToTheFirstOfEachSession(Failure kind) {
+        fault = kind;
+        gate.limit(Duration.ofHours(1));
+
+        assertThat(loginsDuring(Duration.ofSeconds(50))).isEqualTo(sessions.size() + 1);
+        assertThat(loginsDuring(Duration.ofHours(2))).isEqualTo(1);
+
+        healthy = true;
+        gate.endLimit();
+        time.advance(Duration.ofMinutes(1));
+        assertThat(sessions).allMatch(session -> session.up);
+    }
+
     @Test
     void recoveryInTheFirstMinuteIsNotDelayed() {
         time.advance(Duration.ofSeconds(59));
