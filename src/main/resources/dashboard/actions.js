@@ -88,6 +88,11 @@ export class Actions {
       });
   }
 
+  /** Call when the token that the page already has is accepted after all. */
+  dismissTokenForm() {
+    if (byId("ask").querySelector("input[type=password]")) byId("ask").close();
+  }
+
   async #do(what, id, done) {
     try {
       const answer = await what();

@@ -13,6 +13,7 @@ import { judged } from "./judge.js";
 import { backlog, revoked, whySkipped } from "./words.js";
 import { ago, at, dateAndTime, left, length, local, moment } from "./times.js";
 
+const RETRY_AFTER_MS = 3000;
 const NOT_STARTABLE = "refused, because no live node can start this job";
 
 export class Details {
@@ -114,6 +115,12 @@ export class Details {
 
   async #verdicts() {
     const answer = await ask.contention(this.id).catch((failure) => ({ failure }));
+    if (answer.failure && answer.failure.status !== 404) {
+      this.advice.hidden = false;
+      this.advice.replaceChildren(el("p", { class: "error note", text: `The recommendations could not be loaded: ${answer.failure.message}` }));
+      setTimeout(() => this.advice.checkVisibility() && this.#verdicts(), RETRY_AFTER_MS);
+      return;
+    }
     const verdicts = answer.indexers?.find((each) => each.indexer === this.id)?.verdicts;
     const advice = (verdicts ?? []).filter(isAdvice);
     this.advice.hidden = advice.length === 0;

@@ -22,6 +22,7 @@ import { token } from "./token.js";
 const STATUS_EVERY_MS = 4000;
 const LOCKS_EVERY_MS = 12000;
 const RELOAD_EVERY_MS = 5 * 60000;
+const RETRY_AFTER_MS = 3000;
 const DRAW_AFTER_MS = 250;
 const PICTURES_EVERY_MS = 2000;
 
@@ -38,29 +39,34 @@ let waiting = []; // events that came before what they change was loaded
 let loaded = false;
 let drawing = 0;
 let refreshing = 0;
+let retrying = 0;
+let verdictError = "";
 let picturesAt = 0;
 
 /** Loads everything anew: at first, after each reconnect, and now and then. */
 async function load() {
+  clearTimeout(retrying);
+  if (await connection.attempt("jobs", loadAll)) return;
+  clearTimeout(retrying); // Loads can overlap, but one retry is enough.
+  retrying = setTimeout(load, RETRY_AFTER_MS);
+}
+
+async function loadAll() {
   waiting = [];
   loaded = false;
-  try {
-    const [overview, , recent] = await Promise.all([ask.overview(), timeline.catchUp(), ask.history({ limit: 60, skips: true })]);
-    showUser(overview.user);
-    model.overview(overview);
-    model.past(recent.events);
-    const [status, locks] = await Promise.all([ask.status(), ask.locks()]);
-    model.status(status);
-    model.locks(locks);
-    loaded = true;
-    const known = new Set(recent.events.map((event) => JSON.stringify(event)));
-    for (const event of waiting) if (!known.has(JSON.stringify(event))) model.event(event);
-    drawAll();
-    navigation.loaded();
-    loadVerdicts();
-  } catch (failure) {
-    if (failure.status !== 401) setTimeout(load, 3000);
-  }
+  const [overview, , recent] = await Promise.all([ask.overview(), timeline.catchUp(), ask.history({ limit: 60, skips: true })]);
+  showUser(overview.user);
+  model.overview(overview);
+  model.past(recent.events);
+  const [status, locks] = await Promise.all([ask.status(), ask.locks()]);
+  model.status(status);
+  model.locks(locks);
+  loaded = true;
+  const known = new Set(recent.events.map((event) => JSON.stringify(event)));
+  for (const event of waiting) if (!known.has(JSON.stringify(event))) model.event(event);
+  drawAll();
+  navigation.loaded();
+  loadVerdicts();
 }
 
 /** @param {string | null} user the name from a proxy's login, which replaces the token */
@@ -71,24 +77,29 @@ function showUser(user) {
 }
 
 async function loadVerdicts() {
-  const answer = await ask.contention().catch(() => null);
-  takeVerdicts(model, answer);
+  try {
+    takeVerdicts(model, await ask.contention());
+    verdictError = "";
+  } catch (failure) {
+    verdictError = `The recommendations could not be loaded: ${failure.message}`;
+  }
   later();
 }
 
 async function look() {
   if (document.hidden || !loaded) return;
-  const answer = await ask.status().catch(() => null);
-  if (!answer) return;
-  if (model.isOutdatedBy(answer)) return load();
-  for (const id of model.status(answer)) changed.add(id);
-  later();
+  await connection.attempt("status", async () => {
+    const answer = await ask.status();
+    if (model.isOutdatedBy(answer)) return load();
+    for (const id of model.status(answer)) changed.add(id);
+    later();
+  });
 }
 
 async function loadLocks() {
   if (document.hidden || !loaded) return;
-  const answer = await ask.locks().catch(() => null);
-  if (answer) model.locks(answer);
+  if (verdictError) loadVerdicts();
+  await connection.attempt("locks", async () => model.locks(await ask.locks()));
   later();
 }
 
@@ -126,6 +137,7 @@ function draw() {
   stores(model);
   programs(model);
   drawProblems(model, act);
+  say(byId("foot"), (model.partial.length ? `The history is incomplete: ${local(model.partial.join("; "))}. ` : "") + verdictError);
   if (Date.now() - picturesAt > PICTURES_EVERY_MS) drawPictures();
 }
 
@@ -139,7 +151,6 @@ function drawAll() {
   indexers.arrange();
   draw();
   drawPictures();
-  say(byId("foot"), model.partial.length ? `The history is incomplete: ${local(model.partial.join("; "))}. ` : "");
   document.body.dataset.ready = "true";
 }
 
@@ -154,10 +165,11 @@ function tick() {
   }
 }
 
-const stream = new EventStream(heard, (state, detail) => {
+const stream = new EventStream(heard, (state, detail = {}) => {
   connection.set(state, detail);
   if (state === "live") load();
-  if (state === "token") actions.askToken();
+  if (state === "token" && !detail.wasRefused) actions.askToken();
+  if (state === "live" && detail.wasRefused) actions.dismissTokenForm();
 });
 
 setInterval(tick, 1000);

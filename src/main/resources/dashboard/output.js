@@ -74,13 +74,15 @@ export class Output {
     this.#refusedToken = null;
     this.#unlock.hidden = true;
     const running = this.isRunning();
+    let failed = false;
     try {
       if (!running || !(await this.#follow())) await this.#showStored();
     } catch (failure) {
       if (this.#report(failure, tried)) return;
+      failed = /** @type {ask.ApiError} */ (failure).status !== 404;
     }
     clearTimeout(this.#timer);
-    if (running && !this.#closed) this.#timer = setTimeout(() => this.reload(), POLL_MS);
+    if ((running || failed) && !this.#closed) this.#timer = setTimeout(() => this.reload(), POLL_MS);
   }
 
   /** Shows the last lines of a running job, and returns whether they are available. */

@@ -27,6 +27,7 @@ import { kind, outcome, whyStarted } from "./words.js";
  * @property {boolean} [stored] known only from the job's ledger, which has no exit code
  */
 
+const RETRY_AFTER_MS = 3000;
 const FACTS = ["Job", "Node", "Started", "Duration", "Outcome", "Exit code", "Trigger", "Run"];
 
 export class RunPage {
@@ -44,6 +45,7 @@ export class RunPage {
   #errorLine = "";
   #reason = el("p", { class: "why run-reason" });
   #closed = false;
+  #retryTimer = 0;
   #body = el("div", { class: "run-body" }, el("p", { class: "muted", text: "Loading…" }));
   #events = el("ol", { class: "moments" });
   #facts = new Map(FACTS.map((name) => [name, el("dd", { "data-fact": name })]));
@@ -74,7 +76,14 @@ export class RunPage {
     return live;
   }
 
+  /** @param {() => unknown} load */
+  #retryLater(load) {
+    clearTimeout(this.#retryTimer);
+    this.#retryTimer = setTimeout(() => this.#closed || load(), RETRY_AFTER_MS);
+  }
+
   async #load() {
+    clearTimeout(this.#retryTimer);
     if (!this.#run() || this.#run()?.stored) {
       try {
         const { events } = await ask.run(this.id, this.runId);
@@ -97,6 +106,7 @@ export class RunPage {
     const retry = () => (status === 401 ? this.askToken(() => this.#load()) : this.#load());
     const button = el("button", { type: "button", class: "quiet", onclick: retry, text: status === 401 ? "Enter the token" : "Try again" });
     this.#body.replaceChildren(el("div", { class: "panel" }, el("p", { class: "error", role: "alert", text }), el("p", {}, button)));
+    if (status !== 404) this.#retryLater(() => this.#load());
   }
 
   /** @param {Run} run */
@@ -183,6 +193,7 @@ export class RunPage {
       this.#events.replaceChildren(...eventItems(events.length > 0 ? events : this.#ownEvents, this.model));
     } catch (failure) {
       this.#events.replaceChildren(el("li", { class: "error note", text: `The events could not be loaded: ${/** @type {Error} */ (failure).message}` }));
+      this.#retryLater(() => this.#drawEvents(this.#run() ?? run));
     }
   }
 

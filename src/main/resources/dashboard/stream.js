@@ -11,6 +11,7 @@ export class EventStream {
   #lastId = null;
   #wait = FIRST_WAIT_MS;
   #reconnecting = false;
+  #wasRefused = false; // whether the current token was refused since the stream was last open
   #wake = () => {};
   #cut = () => {};
 
@@ -29,6 +30,7 @@ export class EventStream {
   retry() {
     this.#wait = FIRST_WAIT_MS;
     this.#reconnecting = true;
+    this.#wasRefused = false;
     this.#cut();
     this.#wake();
   }
@@ -40,11 +42,16 @@ export class EventStream {
       if (this.#reconnecting) continue;
       const wait = this.#wait * (0.75 + Math.random() / 2);
       this.#wait = Math.min(LONGEST_WAIT_MS, this.#wait * 2);
-      if (why === "token") this.onState("token");
-      else this.onState("lost", { why, retryAt: Date.now() + wait });
+      if (why === "token") {
+        this.onState("token", { wasRefused: this.#wasRefused });
+        this.#wasRefused = true;
+      } else {
+        this.onState("lost", { why, retryAt: Date.now() + wait });
+      }
       await new Promise((go) => {
         this.#wake = go;
-        if (why !== "token") setTimeout(go, wait);
+        // Behind a load balancer, the next node may accept the same token.
+        if (why !== "token" || token.get() || token.fromProxy) setTimeout(go, wait);
       });
     }
   }
@@ -77,7 +84,8 @@ export class EventStream {
       this.heardAt = Date.now();
       if (first) {
         this.#wait = FIRST_WAIT_MS;
-        this.onState("live");
+        this.onState("live", { wasRefused: this.#wasRefused });
+        this.#wasRefused = false;
       }
       parser.push(decoder.decode(value, { stream: true }), (data, id) => this.#take(data, id));
     }

@@ -11,6 +11,7 @@ import { axisTimes, dateAndTime, lastNight, length, moment } from "./times.js";
 import { mysqlOnly, outcome, whyStarted } from "./words.js";
 
 const HOUR = 3600000;
+const RETRY_AFTER_MS = 3000;
 const ROW_PX = 14;
 const AXIS_PX = 28; // also the padding of .timeline-labels
 const MAX_NODE_CHART_PX = 460;
@@ -92,6 +93,7 @@ export class Timeline {
       ({ gap, caveat } = answer);
     } catch (failure) {
       gap = `Runs may be missing, because the history could not be loaded: ${failure.message}`;
+      setTimeout(() => load === this.#loads && this.#load(), RETRY_AFTER_MS);
     }
     if (load !== this.#loads) return;
     this.#loading = false;
@@ -144,8 +146,8 @@ export class Timeline {
     const [from, to] = this.range();
     const period = this.#night || this.#fixed ? `${dateAndTime(from)} to ${dateAndTime(to)}. ` : "";
     const complete = this.#night && !this.#fixed && !this.#loading && !this.#gap;
-    const sentences = [summary(runs), this.#gap, period && this.#caveat].filter(Boolean);
-    say(byId("timeline-summary"), period + (this.#loading ? "Loading…" : sentences.join(" ")));
+    const sentences = [(runs.length > 0 || !this.#gap) && summary(runs), this.#gap, period && this.#caveat].filter(Boolean);
+    say(byId("timeline-summary"), period + (this.#loading || !this.#caughtUpAt ? "Loading…" : sentences.join(" ")));
     say(byId("timeline-absent"), complete ? withoutRuns(runs, [...this.model.indexers.keys()]) : "");
   }
 
